@@ -4,14 +4,14 @@ import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.discovery.SelfDescription;
-import dev.portolan.api.kube.http.HttpEdge;
-import dev.portolan.api.kube.verb.ObjectVerbs;
-import dev.portolan.api.kube.watch.Watches;
+import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
+import dev.portolan.api.kube.http.ApiHttpHandler;
+import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.OpenApiDocuments;
-import dev.portolan.api.security.Authentication;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.vertx.core.Vertx;
@@ -40,12 +40,12 @@ public final class ApiServer implements AutoCloseable {
     /**
  * Exceeds the longest watch, so only abandoned connections time out.
  */
-    private static final Duration IDLE_DEADLINE = Duration.ofMinutes(70);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(70);
 
     /**
  * The HTTP/2 stream limit per connection. Each informer occupies a stream for its watch.
  */
-    private static final int MAX_STREAMS = 1000;
+    private static final int MAX_CONCURRENT_STREAMS = 1000;
 
     private static final int MAX_URL_BYTES = 16 * 1024;
     private static final int MAX_HEADER_BYTES = 64 * 1024;
@@ -61,11 +61,11 @@ public final class ApiServer implements AutoCloseable {
  * @param kinds the kinds to serve
  * @param clock the source of creation timestamps and ages
  * @param random the source of UIDs and generated names; called from many threads
- * @throws ApiServerException if the port cannot be opened
+ * @throws ApiStartupException if the port cannot be opened
  */
     public static ApiServer start(
             Vertx vertx,
-            ApiOptions options,
+            ApiServerOptions options,
             ResourceStore store,
             KindRegistry kinds,
             InstantSource clock,
@@ -75,34 +75,34 @@ public final class ApiServer implements AutoCloseable {
                 new KubernetesApi(
                         kinds,
                         store,
-                        new SelfDescription(
+                        new ApiDiscoveryHandler(
                                 kinds,
                                 options.kubernetesVersion(),
-                                Once.of(() -> OpenApiDocuments.of(kinds))),
-                        new ObjectVerbs(
+                                MemoizingSupplier.of(() -> OpenApiDocuments.of(kinds))),
+                        new VerbDispatcher(
                                 store,
                                 options.admissions(),
                                 options.collectsGarbage(),
                                 clock,
                                 random),
-                        new Watches(store, clock),
+                        new WatchHandler(store, clock),
                         options.routes());
         AuditLog audit = options.endpoint().security().audit();
-        HttpEdge edge =
-                new HttpEdge(
+        ApiHttpHandler httpHandler =
+                new ApiHttpHandler(
                         vertx,
                         options.name(),
                         api,
                         options.endpoint().security().authenticator(),
                         audit,
-                        options.endpoint().flow());
+                        options.endpoint().flowControl());
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,
                         options.endpoint(),
-                        ApiServer::tuned,
-                        request -> route(request, mounts, edge, audit),
-                        edge::close);
+                        ApiServer::configureHttp,
+                        request -> route(request, mounts, httpHandler, audit),
+                        httpHandler::close);
         LOG.info("event=api_started cluster={} url={}", options.name(), listener.url());
         return new ApiServer(listener);
     }
@@ -110,40 +110,40 @@ public final class ApiServer implements AutoCloseable {
     private static void route(
             HttpServerRequest request,
             ProtocolMount[] mounts,
-            HttpEdge kubernetes,
+            ApiHttpHandler kubernetesHandler,
             AuditLog audit) {
         for (ProtocolMount mount : mounts) {
             if (request.uri().startsWith(mount.prefix())) {
-                handOver(request, mount, audit);
+                dispatchToMount(request, mount, audit);
                 return;
             }
         }
-        kubernetes.handle(request);
+        kubernetesHandler.handle(request);
     }
 
     /**
  * Audits a request and passes it to a mounted protocol. The request keeps counting as open, which disables the idle check: a mounted protocol closes its own connections.
  */
-    private static void handOver(
+    private static void dispatchToMount(
             HttpServerRequest request, ProtocolMount mount, AuditLog auditLog) {
         List<X509Certificate> chain = HttpsListener.peerCertificates(request.connection());
-        Identity client =
+        UserIdentity client =
                 chain.isEmpty()
-                        ? Identity.ANONYMOUS
-                        : new Identity(
+                        ? UserIdentity.ANONYMOUS
+                        : new UserIdentity(
                                 "certificate " + chain.getFirst().getSubjectX500Principal(),
                                 List.of());
         ClientConnection connection = ClientConnection.of(request);
         if (connection.beginRequest(client)) {
-            RequestAudit audit = auditLog.begin(request, new Authentication.Authenticated(client));
+            RequestAudit audit = auditLog.begin(request, new AuthenticationResult.Authenticated(client));
             HttpServerResponse response = request.response();
-            Runnable complete =
+            Runnable completeAudit =
                     () ->
                             audit.completed(
                                     response.ended()
                                             ? response.getStatusCode()
-                                            : RequestAudit.CLIENT_LEFT);
-            response.endHandler(_ -> complete.run()).closeHandler(_ -> complete.run());
+                                            : RequestAudit.CLIENT_CLOSED_REQUEST);
+            response.endHandler(_ -> completeAudit.run()).closeHandler(_ -> completeAudit.run());
             mount.handler().accept(request, chain);
         } else {
             connection.abort();
@@ -172,12 +172,12 @@ public final class ApiServer implements AutoCloseable {
         listener.close();
     }
 
-    private static HttpServerOptions tuned(HttpServerOptions options) {
+    private static HttpServerOptions configureHttp(HttpServerOptions options) {
         // No compression on the event loop: it would stall all users. See GzipEncoder.
         return options.setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)
-                .setIdleTimeout((int) IDLE_DEADLINE.toSeconds())
-                .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(MAX_STREAMS))
+                .setIdleTimeout((int) IDLE_TIMEOUT.toSeconds())
+                .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS))
                 .setMaxInitialLineLength(MAX_URL_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
     }

@@ -1,10 +1,10 @@
 package dev.portolan.api;
 
 import dev.portolan.api.audit.AuditLog;
-import dev.portolan.api.security.Authenticator;
+import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateFiles;
-import dev.portolan.api.security.OidcTokens;
+import dev.portolan.api.security.OidcTokenVerifier;
 
 import java.util.Optional;
 
@@ -14,17 +14,17 @@ import java.util.Optional;
  */
 public record EndpointSecurity(
         BearerTokens tokens,
-        Optional<OidcTokens> oidc,
+        Optional<OidcTokenVerifier> oidc,
         Optional<CertificateFiles> certificate,
         AuditLog audit) {
     /**
  * Returns settings with static tokens, but no OIDC, external certificate or audit log.
  */
     public static EndpointSecurity of(BearerTokens tokens) {
-        return new EndpointSecurity(tokens, Optional.empty(), Optional.empty(), AuditLog.OFF);
+        return new EndpointSecurity(tokens, Optional.empty(), Optional.empty(), AuditLog.DISABLED);
     }
 
-    public Authenticator authenticator() {
-        return new Authenticator(tokens, oidc);
+    public RequestAuthenticator authenticator() {
+        return new RequestAuthenticator(tokens, oidc);
     }
 }

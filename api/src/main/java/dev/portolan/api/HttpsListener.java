@@ -32,51 +32,51 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 public final class HttpsListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpsListener.class);
-    private static final Duration START_DEADLINE = Duration.ofSeconds(30);
-    private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Endpoint endpoint;
+    private final ServingEndpoint endpoint;
     private final HttpServer server;
-    private final Runnable atEnd;
+    private final Runnable onClose;
 
-    private HttpsListener(Endpoint endpoint, HttpServer server, Runnable atEnd) {
+    private HttpsListener(ServingEndpoint endpoint, HttpServer server, Runnable onClose) {
         this.endpoint = endpoint;
         this.server = server;
-        this.atEnd = atEnd;
+        this.onClose = onClose;
     }
 
     /**
  * Opens a port and blocks until it is listening. Do not call this on an event loop.
- * @param tuning sets server options other than the address and TLS
+ * @param customizer sets server options other than the address and TLS
  * @param handler the request handler, called on event loops
- * @param atEnd stops the handler's threads; runs when the listener closes or fails to open
- * @throws ApiServerException if the port cannot be opened
+ * @param onClose stops the handler's threads; runs when the listener closes or fails to open
+ * @throws ApiStartupException if the port cannot be opened
  */
     public static HttpsListener open(
             Vertx vertx,
-            Endpoint endpoint,
-            UnaryOperator<HttpServerOptions> tuning,
+            ServingEndpoint endpoint,
+            UnaryOperator<HttpServerOptions> customizer,
             Handler<HttpServerRequest> handler,
-            Runnable atEnd) {
+            Runnable onClose) {
         HttpServer server =
-                vertx.createHttpServer(tuning.apply(options(endpoint)))
-                        .connectionHandler(HttpsListener::watchOver)
+                vertx.createHttpServer(customizer.apply(serverOptions(endpoint)))
+                        .connectionHandler(HttpsListener::logConnectionErrors)
                         .requestHandler(
-                                endpoint.security().authenticator().afterKeyFetch(vertx, handler));
+                                endpoint.security().authenticator().withOidcKeyRefresh(vertx, handler));
         try {
             server.listen()
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(START_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            atEnd.run();
-            throw new ApiServerException("cannot listen on " + endpoint, e);
+            onClose.run();
+            throw new ApiStartupException("cannot listen on " + endpoint, e);
         } catch (InterruptedException e) {
-            atEnd.run();
+            onClose.run();
             Thread.currentThread().interrupt();
-            throw new ApiServerException("interrupted while starting on " + endpoint, e);
+            throw new ApiStartupException("interrupted while starting on " + endpoint, e);
         }
-        return new HttpsListener(endpoint, server, atEnd);
+        return new HttpsListener(endpoint, server, onClose);
     }
 
     /**
@@ -99,12 +99,12 @@ public final class HttpsListener implements AutoCloseable {
  */
     @Override
     public void close() {
-        atEnd.run();
+        onClose.run();
         try {
             server.close()
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(CLOSE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("event=listener_close_failed url={} reason=\"{}\"", url(), e.toString());
         } catch (InterruptedException e) {
@@ -129,15 +129,15 @@ public final class HttpsListener implements AutoCloseable {
     /**
  * Logs at debug level only: broken client connections are routine, and each request handles its own failure.
  */
-    private static void watchOver(HttpConnection connection) {
-        connection.exceptionHandler(broken ->
+    private static void logConnectionErrors(HttpConnection connection) {
+        connection.exceptionHandler(error ->
                 LOG.debug(
                         "event=connection_broken client={} reason=\"{}\"",
                         connection.remoteAddress(),
-                        broken.toString()));
+                        error.toString()));
     }
 
-    private static HttpServerOptions options(Endpoint endpoint) {
+    private static HttpServerOptions serverOptions(ServingEndpoint endpoint) {
 
         return new HttpServerOptions()
                 .setHost(endpoint.host())
@@ -145,7 +145,7 @@ public final class HttpsListener implements AutoCloseable {
                 .setSsl(true)
                 .setUseAlpn(true)
                 .setSslEngineOptions(new ConnectionLimits().tlsEngine())
-                .setKeyCertOptions(KeyCertOptions.wrap(endpoint.serverKeys()))
+                .setKeyCertOptions(KeyCertOptions.wrap(endpoint.createKeyManager()))
                 .setTrustOptions(
                         new PemTrustOptions()
                                 .addCertValue(Buffer.buffer(endpoint.authority().certificatePem())))

@@ -1,10 +1,10 @@
 package dev.portolan.api;
 
-import dev.portolan.api.admission.BuiltInAdmissions;
+import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.discovery.SelfDescription;
-import dev.portolan.api.kube.verb.ObjectVerbs;
-import dev.portolan.api.kube.watch.Watches;
+import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
+import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.OpenApiDocuments;
 import dev.portolan.model.resource.ResourceStore;
@@ -25,18 +25,18 @@ public final class InProcessApi {
     public static KubernetesApi over(ResourceStore store, Instant now, boolean collectsGarbage) {
         InstantSource clock = InstantSource.fixed(now);
         KindRegistry kinds = KindRegistry.federation();
-        new SystemObjects(store, clock, new Random(7)).ensureNamespaces(List.of("default"));
+        new SystemObjectInitializer(store, clock, new Random(7)).ensureNamespaces(List.of("default"));
         return new KubernetesApi(
                 kinds,
                 store,
-                new SelfDescription(kinds, "v1.32.5", () -> OpenApiDocuments.of(kinds)),
-                new ObjectVerbs(
+                new ApiDiscoveryHandler(kinds, "v1.32.5", () -> OpenApiDocuments.of(kinds)),
+                new VerbDispatcher(
                         store,
-                        BuiltInAdmissions.inOrder(kinds),
+                        BuiltInAdmissionChecks.inOrder(kinds),
                         collectsGarbage,
                         clock,
                         new Random(8)),
-                new Watches(store, clock),
+                new WatchHandler(store, clock),
                 List.of());
     }
 }

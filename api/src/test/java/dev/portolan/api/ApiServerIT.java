@@ -18,15 +18,15 @@ import java.time.Duration;
 import java.util.Map;
 
 class ApiServerIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
-    static RunningServer server;
-    ApiClient client;
+    static TestApiServer server;
+    TestApiClient client;
 
     @BeforeAll
     static void start() {
-        server = RunningServer.of(new StoreProbe(20));
+        server = TestApiServer.of(new InstrumentedStore(20));
     }
 
     @AfterAll
@@ -36,7 +36,7 @@ class ApiServerIT {
 
     @BeforeEach
     void connect() {
-        client = new ApiClient(server, HttpVersion.HTTP_2);
+        client = new TestApiClient(server, HttpVersion.HTTP_2);
     }
 
     @AfterEach
@@ -47,129 +47,129 @@ class ApiServerIT {
     }
 
     @Test
-    void showsAStrangerItsVersionAndHealthOnly() {
-        for (String open : new String[] {"/version", "/healthz", "/livez", "/readyz"}) {
-            assertThat(client.get(open, Map.of()).code()).as(open).isEqualTo(200);
+    void anonymousClientCanReadOnlyVersionAndHealth() {
+        for (String publicPath : new String[] {"/version", "/healthz", "/livez", "/readyz"}) {
+            assertThat(client.get(publicPath, Map.of()).code()).as(publicPath).isEqualTo(200);
         }
-        for (String closed :
+        for (String protectedPath :
                 new String[] {"/api", "/apis", CONFIG_MAPS, "/openapi/v3", "/nothing"}) {
-            ApiClient.Reply reply = client.get(closed, Map.of());
-            assertThat(reply.code()).as(closed).isEqualTo(401);
-            assertThat(reply.json().text("reason")).isEqualTo("Unauthorized");
+            TestApiClient.Response response = client.get(protectedPath, Map.of());
+            assertThat(response.code()).as(protectedPath).isEqualTo(401);
+            assertThat(response.json().text("reason")).isEqualTo("Unauthorized");
         }
         assertThat(client.get("/api", Map.of("Authorization", "Bearer guessed")).code())
                 .isEqualTo(401);
     }
 
     @Test
-    void letsOthersActForSomebodyOnlyWithARightToThat() {
-        Map<String, String> known =
-                Map.of("Authorization", "Bearer " + RunningServer.TOKEN, "Impersonate-User", "eve");
-        assertThat(client.get("/api", known).code()).isEqualTo(200);
-        assertThat(client.get(CONFIG_MAPS, known).code()).isEqualTo(403);
+    void impersonationRequiresPermissionAndUserName() {
+        Map<String, String> asEve =
+                Map.of("Authorization", "Bearer " + TestApiServer.ADMIN_TOKEN, "Impersonate-User", "eve");
+        assertThat(client.get("/api", asEve).code()).isEqualTo(200);
+        assertThat(client.get(CONFIG_MAPS, asEve).code()).isEqualTo(403);
 
-        Map<String, String> nameless =
+        Map<String, String> groupWithoutUser =
                 Map.of(
                         "Authorization",
-                        "Bearer " + RunningServer.TOKEN,
+                        "Bearer " + TestApiServer.ADMIN_TOKEN,
                         "Impersonate-Group",
                         "system:masters");
-        assertThat(client.get(CONFIG_MAPS, nameless).code()).isEqualTo(400);
+        assertThat(client.get(CONFIG_MAPS, groupWithoutUser).code()).isEqualTo(400);
         assertThat(client.get(CONFIG_MAPS, Map.of("Impersonate-User", "operator")).code())
                 .as("an anonymous client")
                 .isEqualTo(403);
     }
 
     @Test
-    void keepsNothingOfWhatAStrangerSends() {
+    void rejectsAnonymousRequestWithoutWaitingForBody() {
         for (HttpVersion version : new HttpVersion[] {HttpVersion.HTTP_1_1, HttpVersion.HTTP_2}) {
-            try (ApiClient stranger = new ApiClient(server, version)) {
-                assertThat(stranger.announceAsStranger(CONFIG_MAPS)).isEqualTo(401);
+            try (TestApiClient anonymous = new TestApiClient(server, version)) {
+                assertThat(anonymous.postAnonymouslyWithoutSendingBody(CONFIG_MAPS)).isEqualTo(401);
             }
         }
     }
 
     @Test
-    void speaksHttp2AndCompresses() {
-        ApiClient.Reply reply =
+    void supportsHttp2AndGzip() {
+        TestApiClient.Response response =
                 client.get(
                         "/openapi/v3/api/v1",
                         Map.of(
                                 "Authorization",
-                                "Bearer " + RunningServer.TOKEN,
+                                "Bearer " + TestApiServer.ADMIN_TOKEN,
                                 "Accept-Encoding",
                                 "gzip"));
-        assertThat(reply.version()).isEqualTo(HttpVersion.HTTP_2);
-        assertThat(reply.headers()).containsEntry("content-encoding", "gzip");
+        assertThat(response.version()).isEqualTo(HttpVersion.HTTP_2);
+        assertThat(response.headers()).containsEntry("content-encoding", "gzip");
     }
 
     @Test
-    void sendsTheStateAndThenItsChanges() {
-        create("before", "tier: edge");
-        try (ApiClient.Watching watching = client.watch(CONFIG_MAPS + "?watch=1")) {
-            create("after", "");
+    void watchSendsExistingObjectsThenChanges() {
+        createConfigMap("before", "tier: edge");
+        try (TestApiClient.OpenWatch watch = client.watch(CONFIG_MAPS + "?watch=1")) {
+            createConfigMap("after", "");
             client.delete(CONFIG_MAPS + "/before");
-            await().atMost(SOON)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
-                            assertThat(watching.seen())
+                            assertThat(watch.eventSummaries())
                                     .containsExactly(
                                             "ADDED before", "ADDED after", "DELETED before"));
         }
     }
 
     @Test
-    void sendsWhatEntersAndLeavesASelection() {
-        create("moving", "tier: edge");
-        try (ApiClient.Watching watching =
+    void watchReportsObjectsEnteringAndLeavingSelector() {
+        createConfigMap("moving", "tier: edge");
+        try (TestApiClient.OpenWatch watch =
                 client.watch(CONFIG_MAPS + "?watch=true&labelSelector=tier%3Dedge")) {
-            label("moving", "middle");
-            label("moving", "edge");
-            await().atMost(SOON)
+            setTierLabel("moving", "middle");
+            setTierLabel("moving", "edge");
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
-                            assertThat(watching.seen())
+                            assertThat(watch.eventSummaries())
                                     .containsExactly(
                                             "ADDED moving", "DELETED moving", "ADDED moving"));
         }
     }
 
     @Test
-    void continuesFromARevision() {
-        create("one", "");
+    void watchResumesFromResourceVersion() {
+        createConfigMap("one", "");
         String revision = client.get(CONFIG_MAPS).json().text("metadata", "resourceVersion");
-        create("two", "");
-        try (ApiClient.Watching watching =
+        createConfigMap("two", "");
+        try (TestApiClient.OpenWatch watch =
                 client.watch(CONFIG_MAPS + "?watch=1&resourceVersion=" + revision)) {
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(watching.seen()).containsExactly("ADDED two"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(watch.eventSummaries()).containsExactly("ADDED two"));
         }
     }
 
     @Test
-    void saysThatARevisionIsTooOld() {
+    void watchFromCompactedRevisionGetsGoneError() {
         for (int i = 0; i < 30; i++) {
-            create("filler-" + i, "");
+            createConfigMap("filler-" + i, "");
         }
-        try (ApiClient.Watching watching =
+        try (TestApiClient.OpenWatch watch =
                 client.watch(CONFIG_MAPS + "?watch=1&resourceVersion=2")) {
-            await().atMost(SOON).until(() -> !watching.events().isEmpty());
-            assertThat(watching.events().getFirst().text("type")).isEqualTo("ERROR");
-            assertThat(watching.events().getFirst().at("object", "code").asInt()).isEqualTo(410);
+            await().atMost(TIMEOUT).until(() -> !watch.events().isEmpty());
+            assertThat(watch.events().getFirst().text("type")).isEqualTo("ERROR");
+            assertThat(watch.events().getFirst().at("object", "code").asInt()).isEqualTo(410);
         }
     }
 
     @Test
-    void marksTheEndOfTheInitialEventsAndEndsInTime() {
-        create("one", "");
-        try (ApiClient.Watching watching =
+    void watchBookmarksEndOfInitialEventsAndHonorsTimeout() {
+        createConfigMap("one", "");
+        try (TestApiClient.OpenWatch watch =
                 client.watch(
                         CONFIG_MAPS
                                 + "?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"
                                 + "&timeoutSeconds=1")) {
-            await().atMost(SOON)
-                    .until(() -> server.store().watches() == 0 && watching.events().size() == 2);
-            assertThat(watching.seen().getFirst()).isEqualTo("ADDED one");
+            await().atMost(TIMEOUT)
+                    .until(() -> server.store().openWatches() == 0 && watch.events().size() == 2);
+            assertThat(watch.eventSummaries().getFirst()).isEqualTo("ADDED one");
             assertThat(
-                            watching.events()
+                            watch.events()
                                     .getLast()
                                     .text(
                                             "object",
@@ -181,74 +181,74 @@ class ApiServerIT {
     }
 
     @Test
-    void sendsEventsThroughAWebSocket() {
-        create("before", "");
-        try (ApiClient.Watching watching = client.watchByWebSocket(CONFIG_MAPS + "?watch=1")) {
-            create("after", "");
-            await().atMost(SOON)
+    void watchWorksOverWebSocket() {
+        createConfigMap("before", "");
+        try (TestApiClient.OpenWatch watch = client.watchOverWebSocket(CONFIG_MAPS + "?watch=1")) {
+            createConfigMap("after", "");
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
-                            assertThat(watching.seen())
+                            assertThat(watch.eventSummaries())
                                     .containsExactly("ADDED before", "ADDED after"));
         }
-        await().atMost(SOON).until(() -> server.store().watches() == 0);
+        await().atMost(TIMEOUT).until(() -> server.store().openWatches() == 0);
     }
 
     @Test
-    void givesUpTheWatchOfAClientThatHasGone() {
+    void releasesWatchWhenClientDisconnects() {
         for (HttpVersion version : new HttpVersion[] {HttpVersion.HTTP_1_1, HttpVersion.HTTP_2}) {
-            try (ApiClient other = new ApiClient(server, version)) {
-                ApiClient.Watching watching = other.watch(CONFIG_MAPS + "?watch=1");
-                await().atMost(SOON).until(() -> server.store().watches() == 1);
-                watching.close();
-                await().atMost(SOON).until(() -> server.store().watches() == 0);
+            try (TestApiClient other = new TestApiClient(server, version)) {
+                TestApiClient.OpenWatch watch = other.watch(CONFIG_MAPS + "?watch=1");
+                await().atMost(TIMEOUT).until(() -> server.store().openWatches() == 1);
+                watch.close();
+                await().atMost(TIMEOUT).until(() -> server.store().openWatches() == 0);
             }
         }
     }
 
     @Test
-    void answersReadsFromItsOwnCopyWithAWarningWhileThereIsNoQuorum() {
-        create("there", "");
-        server.store().refuse(StoreException.Reason.UNAVAILABLE);
-        ApiClient.Reply read = client.get(CONFIG_MAPS + "/there");
+    void servesLocalReadsWithWarningWithoutQuorum() {
+        createConfigMap("there", "");
+        server.store().failWith(StoreException.Reason.UNAVAILABLE);
+        TestApiClient.Response read = client.get(CONFIG_MAPS + "/there");
         assertThat(read.code()).isEqualTo(200);
         assertThat(read.headers().get("warning")).startsWith("299 - \"no quorum");
 
-        ApiClient.Reply write = client.post(CONFIG_MAPS, configMap("more", ""));
+        TestApiClient.Response write = client.post(CONFIG_MAPS, configMap("more", ""));
         assertThat(write.code()).isEqualTo(503);
         assertThat(write.headers()).containsEntry("retry-after", "1");
         assertThat(client.get("/readyz", Map.of()).code()).isEqualTo(503);
     }
 
     @Test
-    void doesNotPretendToKnowWhatBecameOfAnAmbiguousWrite() {
-        server.store().refuse(StoreException.Reason.AMBIGUOUS);
-        ApiClient.Reply reply = client.post(CONFIG_MAPS, configMap("more", ""));
-        assertThat(reply.code()).isEqualTo(504);
-        assertThat(reply.json().text("message")).contains("may or may not have been made");
+    void reportsAmbiguousWriteAsGatewayTimeout() {
+        server.store().failWith(StoreException.Reason.AMBIGUOUS);
+        TestApiClient.Response response = client.post(CONFIG_MAPS, configMap("more", ""));
+        assertThat(response.code()).isEqualTo(504);
+        assertThat(response.json().text("message")).contains("may or may not have been made");
     }
 
     @Test
-    void refusesABodyThatIsTooLarge() {
-        ApiClient.Reply reply = client.post(CONFIG_MAPS, "x".repeat(4 << 20));
-        assertThat(reply.code()).isEqualTo(413);
+    void rejectsOversizedBody() {
+        TestApiClient.Response response = client.post(CONFIG_MAPS, "x".repeat(4 << 20));
+        assertThat(response.code()).isEqualTo(413);
     }
 
-    private void create(String name, String labels) {
+    private void createConfigMap(String name, String labels) {
         assertThat(client.post(CONFIG_MAPS, configMap(name, labels)).code()).isEqualTo(201);
     }
 
-    private void label(String name, String tier) {
-        ApiClient.Reply reply =
+    private void setTierLabel(String name, String tier) {
+        TestApiClient.Response response =
                 client.request(
                         HttpMethod.PATCH,
                         CONFIG_MAPS + "/" + name,
                         Map.of(
                                 "Authorization",
-                                "Bearer " + RunningServer.TOKEN,
+                                "Bearer " + TestApiServer.ADMIN_TOKEN,
                                 "Content-Type",
                                 "application/merge-patch+json"),
                         "{\"metadata\":{\"labels\":{\"tier\":\"" + tier + "\"}}}");
-        assertThat(reply.code()).isEqualTo(200);
+        assertThat(response.code()).isEqualTo(200);
     }
 
     private static String configMap(String name, String labels) {

@@ -37,7 +37,7 @@ import javax.net.ssl.SSLSocket;
 class CertificateRenewalIT {
     private static final String HOST = "api.example.org";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Vertx vertx = Vertx.vertx();
     private final AtomicReference<Instant> now =
             new AtomicReference<>(Instant.now().minus(Duration.ofDays(300)));
@@ -49,14 +49,14 @@ class CertificateRenewalIT {
     }
 
     @Test
-    void renewsItsOwnCertificateBeforeItExpires() throws IOException {
+    void renewsSelfIssuedCertificateBeforeExpiry() throws IOException {
         try (HttpsListener listener = listen(Optional.empty())) {
-            X509Certificate first = served(listener, HOST);
-            assertThat(served(listener, HOST)).isEqualTo(first);
+            X509Certificate first = servedCertificate(listener, HOST);
+            assertThat(servedCertificate(listener, HOST)).isEqualTo(first);
 
             now.set(Instant.now());
 
-            assertThat(served(listener, HOST).getNotAfter())
+            assertThat(servedCertificate(listener, HOST).getNotAfter())
                     .isAfter(now.get().plus(Duration.ofDays(360)));
         }
     }
@@ -65,40 +65,40 @@ class CertificateRenewalIT {
     void servesRenewedFilesOnceCertificateAndKeyMatch() throws IOException {
         IssuedCertificate old = authority.issueServer(List.of(HOST));
         IssuedCertificate renewed = authority.issueServer(List.of(HOST));
-        Path certificate = Files.writeString(folder.resolve("tls.crt"), old.certificatePem());
-        Path key = Files.writeString(folder.resolve("tls.key"), old.privateKeyPem());
+        Path certificate = Files.writeString(directory.resolve("tls.crt"), old.certificatePem());
+        Path key = Files.writeString(directory.resolve("tls.key"), old.privateKeyPem());
         var files = new CertificateFiles(certificate, key);
         try (HttpsListener listener = listen(Optional.of(files))) {
             Files.writeString(certificate, renewed.certificatePem());
             assertThatThrownBy(files::reload).hasMessageContaining("does not belong");
-            assertThat(Pem.certificates("old", old.certificatePem()))
-                    .containsExactly(served(listener, HOST));
+            assertThat(Pem.parseCertificates("old", old.certificatePem()))
+                    .containsExactly(servedCertificate(listener, HOST));
 
             Files.writeString(key, renewed.privateKeyPem());
             files.reload();
 
-            assertThat(Pem.certificates("renewed", renewed.certificatePem()))
-                    .containsExactly(served(listener, HOST))
-                    .doesNotContain(served(listener, "other.example.org"));
+            assertThat(Pem.parseCertificates("renewed", renewed.certificatePem()))
+                    .containsExactly(servedCertificate(listener, HOST))
+                    .doesNotContain(servedCertificate(listener, "other.example.org"));
         }
     }
 
     private HttpsListener listen(Optional<CertificateFiles> files) {
         return HttpsListener.open(
                 vertx,
-                Endpoint.of("127.0.0.1", 0, authority)
+                ServingEndpoint.of("127.0.0.1", 0, authority)
                         .withSecurity(
                                 new EndpointSecurity(
-                                        BearerTokens.NONE, Optional.empty(), files, AuditLog.OFF)),
+                                        BearerTokens.NONE, Optional.empty(), files, AuditLog.DISABLED)),
                 UnaryOperator.identity(),
                 request -> request.response().end(),
                 () -> {});
     }
 
-    private X509Certificate served(HttpsListener listener, String host) throws IOException {
+    private X509Certificate servedCertificate(HttpsListener listener, String host) throws IOException {
         try (var socket =
                 (SSLSocket)
-                        Pem.trusting("test", authority.certificatePem())
+                        Pem.sslContextTrusting("test", authority.certificatePem())
                                 .getSocketFactory()
                                 .createSocket("127.0.0.1", listener.port())) {
             SSLParameters parameters = socket.getSSLParameters();

@@ -3,7 +3,7 @@ package dev.portolan.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -28,15 +28,15 @@ import java.util.Map;
  * Tests the API server with the fabric8 client, which Portolan uses to access member clusters.
  */
 class Fabric8IT {
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    static RunningServer server;
+    static TestApiServer server;
     static KubernetesClient client;
 
     @BeforeAll
     static void start() {
-        server = RunningServer.ofMember();
-        client = connect(new Kubeconfig.Token(RunningServer.TOKEN));
+        server = TestApiServer.ofMember();
+        client = connect(new Kubeconfig.Token(TestApiServer.ADMIN_TOKEN));
     }
 
     @AfterAll
@@ -46,31 +46,31 @@ class Fabric8IT {
     }
 
     @Test
-    void followsObjectsWithAnInformer() {
+    void informerSeesCreatesAndDeletes() {
         client.resource(configMap("before", "1")).create();
         try (SharedIndexInformer<ConfigMap> informer =
                 client.configMaps().inNamespace("default").inform()) {
-            await().atMost(SOON)
+            await().atMost(TIMEOUT)
                     .until(() -> informer.getStore().getByKey("default/before") != null);
             client.resource(configMap("after", "1")).create();
-            await().atMost(SOON).until(() -> informer.getStore().getByKey("default/after") != null);
+            await().atMost(TIMEOUT).until(() -> informer.getStore().getByKey("default/after") != null);
             client.configMaps().inNamespace("default").withName("before").delete();
-            await().atMost(SOON)
+            await().atMost(TIMEOUT)
                     .until(() -> informer.getStore().getByKey("default/before") == null);
         }
-        await().atMost(SOON).until(() -> server.store().watches() == 0);
+        await().atMost(TIMEOUT).until(() -> server.store().openWatches() == 0);
     }
 
     @Test
-    void appliesOnTheServersSide() {
-        PatchContext portolan =
+    void supportsServerSideApply() {
+        PatchContext applyContext =
                 new PatchContext.Builder()
                         .withPatchType(PatchType.SERVER_SIDE_APPLY)
                         .withFieldManager("portolan")
                         .withForce(true)
                         .build();
-        client.resource(configMap("applied", "1")).patch(portolan);
-        client.resource(configMap("applied", "2")).patch(portolan);
+        client.resource(configMap("applied", "1")).patch(applyContext);
+        client.resource(configMap("applied", "2")).patch(applyContext);
         ConfigMap applied = client.configMaps().inNamespace("default").withName("applied").get();
         assertThat(applied.getData()).containsEntry("number", "2");
         assertThat(applied.getMetadata().getManagedFields().getFirst().getManager())
@@ -78,8 +78,8 @@ class Fabric8IT {
     }
 
     @Test
-    void editsAndRefusesAStaleReplacement() {
-        ConfigMap old = client.resource(configMap("edited", "1")).create();
+    void rejectsStaleUpdateAfterEdit() {
+        ConfigMap stale = client.resource(configMap("edited", "1")).create();
         client.configMaps()
                 .inNamespace("default")
                 .withName("edited")
@@ -87,13 +87,13 @@ class Fabric8IT {
         assertThat(
                         org.assertj.core.api.Assertions.catchThrowableOfType(
                                         KubernetesClientException.class,
-                                        () -> client.resource(old).update())
+                                        () -> client.resource(stale).update())
                                 .getCode())
                 .isEqualTo(409);
     }
 
     @Test
-    void listsKindsThatItHasNoClassFor() {
+    void listsGenericResources() {
         assertThat(client.genericKubernetesResources("v1", "Namespace").list().getItems())
                 .extracting(GenericKubernetesResource::getKind)
                 .contains("Namespace");
@@ -101,10 +101,10 @@ class Fabric8IT {
     }
 
     @Test
-    void readsTheCertificatesOfAnIdentity() {
+    void authenticatesWithClientCertificate() {
         Kubeconfig.Credentials credentials =
                 new Kubeconfig.ClientCertificate(
-                        server.authority().issueClient(Identity.administrator("agent")));
+                        server.authority().issueClient(UserIdentity.administrator("agent")));
         try (KubernetesClient agent = connect(credentials)) {
             assertThat(agent.namespaces().withName("default").get()).isNotNull();
         }

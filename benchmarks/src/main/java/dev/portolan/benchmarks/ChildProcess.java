@@ -16,26 +16,26 @@ public final class ChildProcess implements AutoCloseable {
     /**
  * The JVM options that {@code ./portolan} uses for a resolver, except those that only affect startup.
  */
-    public static final List<String> RESOLVER =
+    public static final List<String> RESOLVER_JVM_OPTIONS =
             List.of("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages", "-Xmx1g");
 
-    private static final long END_SECONDS = 10;
+    private static final long EXIT_TIMEOUT_SECONDS = 10;
 
     private final String name;
     private final Process process;
     private final Path output;
-    private final Thread hook;
+    private final Thread shutdownHook;
 
     private ChildProcess(String name, Process process, Path output) {
         this.name = name;
         this.process = process;
         this.output = output;
-        this.hook = new Thread(process::destroyForcibly, "end-" + name);
-        Runtime.getRuntime().addShutdownHook(hook);
+        this.shutdownHook = new Thread(process::destroyForcibly, "end-" + name);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    public static ChildProcess start(String name, List<String> command, Path folder) {
-        Path output = folder.resolve(name + ".out");
+    public static ChildProcess start(String name, List<String> command, Path directory) {
+        Path output = directory.resolve(name + ".out");
         try {
             Process process =
                     new ProcessBuilder(command)
@@ -51,14 +51,14 @@ public final class ChildProcess implements AutoCloseable {
     /**
  * Returns the command that runs a benchmark class with the JVM flags that a daemon needs.
  */
-    public static List<String> java(List<String> options, Class<?> main, List<String> arguments) {
+    public static List<String> javaCommand(List<String> options, Class<?> mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass.getName()));
         command.addAll(arguments);
         return command;
     }
@@ -80,7 +80,7 @@ public final class ChildProcess implements AutoCloseable {
  * Checks that the process is running.
  * @throws IllegalStateException if it has exited; the message names its output file
  */
-    public void check() {
+    public void requireAlive() {
         if (!process.isAlive()) {
             throw new IllegalStateException(
                     name + " exited with code " + process.exitValue() + "; see " + output);
@@ -91,20 +91,20 @@ public final class ChildProcess implements AutoCloseable {
     public void close() {
         process.destroyForcibly();
         try {
-            if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(name + " did not exit after SIGKILL: pid " + process.pid());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (!Thread.currentThread().equals(hook)) {
+        if (!Thread.currentThread().equals(shutdownHook)) {
             removeHook();
         }
     }
 
     private void removeHook() {
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The JVM is already shutting down, and running the hook is harmless.
             return;

@@ -7,9 +7,9 @@ import java.util.List;
 
 /**
  * A launcher of one control node on loopback, through {@code ./portolan daemon}. The working directory must be a built checkout.
- * @param folder holds the node's settings, data and log, and the certificate authority that all nodes share
+ * @param directory holds the node's settings, data and log, and the certificate authority that all nodes share
  */
-public record DaemonLauncher(Path folder, String node) {
+public record DaemonLauncher(Path directory, String node) {
     /**
      * Starts the process and returns at once.
      *
@@ -19,7 +19,7 @@ public record DaemonLauncher(Path folder, String node) {
     public ChildProcess start(int raftPort, int apiPort, String peers) throws IOException {
         Path settings =
                 Files.writeString(
-                        folder.resolve(node + ".yaml"),
+                        directory.resolve(node + ".yaml"),
                         """
                         node: {name: %s, dataDir: "%s"}
                         control: {raft: "127.0.0.1:%d", peers: [%s]}
@@ -29,11 +29,11 @@ public record DaemonLauncher(Path folder, String node) {
                         """
                                 .formatted(
                                         node,
-                                        folder.resolve(node),
+                                        directory.resolve(node),
                                         raftPort,
                                         peers,
                                         apiPort,
-                                        folder.resolve("pki")));
+                                        directory.resolve("pki")));
         return ChildProcess.start(
                 "daemon-" + node,
                 List.of(
@@ -43,11 +43,11 @@ public record DaemonLauncher(Path folder, String node) {
                         "daemon",
                         "--config",
                         settings.toString()),
-                folder);
+                directory);
     }
 
     /** Returns the file that the node writes once its API serves. */
     public Path kubeconfig() {
-        return folder.resolve(node, "admin.kubeconfig");
+        return directory.resolve(node, "admin.kubeconfig");
     }
 }

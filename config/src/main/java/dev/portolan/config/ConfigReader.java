@@ -18,8 +18,8 @@ import java.util.TreeSet;
  * The parser and validator of the daemon's settings, which also defines their defaults and ranges. It does no I/O: the caller supplies the file's text, the environment and the flags.
  */
 public final class ConfigReader {
-    private static final String NAME = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
-    private static final int MOST_REPLIES = 1_000_000;
+    private static final String DNS_LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final int MAX_REPLIES_PER_SECOND = 1_000_000;
     private static final Set<Integer> CLUSTER_SIZES = new TreeSet<>(Set.of(1, 3, 5));
 
     private final List<ConfigProblem> problems = new ArrayList<>();
@@ -35,7 +35,7 @@ public final class ConfigReader {
     public static ConfigResult read(ConfigSources sources) {
         ConfigReader reader = new ConfigReader(sources);
         PortolanConfig config = reader.config();
-        reader.settings.refuseUnknown();
+        reader.settings.reportUnknownKeys();
         return reader.problems.isEmpty()
                 ? new ConfigResult.Valid(config)
                 : new ConfigResult.Invalid(reader.problems);
@@ -59,31 +59,31 @@ public final class ConfigReader {
 
     private PortolanConfig.Node node() {
         String name = settings.text("node.name", "portolan-1");
-        if (!name.matches(NAME)) {
-            settings.problem(
+        if (!name.matches(DNS_LABEL)) {
+            settings.reportProblem(
                     "node.name",
                     "\"" + name + "\" is not a DNS label: use lower-case letters, digits and '-'");
         }
         return new PortolanConfig.Node(name, settings.path("node.dataDir", "/var/lib/portolan"));
     }
 
-    private PortolanConfig.Control control(String self) {
+    private PortolanConfig.Control control(String nodeName) {
         HostPort raft = settings.hostPort("control.raft", "127.0.0.1:7443");
         List<PortolanConfig.Peer> peers = new ArrayList<>();
-        for (String element : settings.elements("control.peers")) {
+        for (String element : settings.elementKeys("control.peers")) {
             Optional<String> name = settings.required(element + ".name", text -> text);
             Optional<HostPort> address = settings.required(element + ".address", HostPort::parse);
             if (name.isPresent() && address.isPresent()) {
                 peers.add(new PortolanConfig.Peer(name.get(), address.get()));
             }
         }
-        boolean join = settings.flag("control.join");
+        boolean join = settings.booleanValue("control.join");
         if (join) {
-            checkJoin(self, peers);
+            checkJoin(nodeName, peers);
         } else {
-            checkPeers(self, peers);
+            checkPeers(nodeName, peers);
         }
-        Duration election =
+        Duration electionTimeout =
                 settings.duration(
                         "control.electionTimeout",
                         Duration.ofMillis(1500),
@@ -95,23 +95,23 @@ public final class ConfigReader {
                         Duration.ofMillis(250),
                         Duration.ofMillis(20),
                         Duration.ofSeconds(10));
-        if (heartbeat.multipliedBy(3).compareTo(election) > 0) {
-            settings.problem(
+        if (heartbeat.multipliedBy(3).compareTo(electionTimeout) > 0) {
+            settings.reportProblem(
                     "control.heartbeat",
                     "must be at most a third of control.electionTimeout, or elections never end");
         }
         int history = settings.number("control.history", 100_000, 1_000, 10_000_000);
         int historyMegabytes = settings.number("control.historyMegabytes", 64, 1, 1_000_000);
-        int requests = settings.number("control.requestsPerClient", 1024, 64, 1_000_000);
+        int requestsPerClient = settings.number("control.requestsPerClient", 1024, 64, 1_000_000);
         return new PortolanConfig.Control(
                 raft,
                 peers,
                 join,
-                election,
+                electionTimeout,
                 heartbeat,
                 history,
                 historyMegabytes,
-                requests,
+                requestsPerClient,
                 nodeTls());
     }
 
@@ -120,17 +120,17 @@ public final class ConfigReader {
         for (String file : List.of("certificate", "key", "authority")) {
             files.put("control.tls." + file, settings.optionalPath("control.tls." + file));
         }
-        List<Path> given = files.values().stream().flatMap(Optional::stream).toList();
-        if (given.isEmpty()) {
+        List<Path> configured = files.values().stream().flatMap(Optional::stream).toList();
+        if (configured.isEmpty()) {
             return Optional.empty();
         }
-        if (given.size() == files.size()) {
+        if (configured.size() == files.size()) {
             return Optional.of(
-                    new PortolanConfig.NodeTls(given.get(0), given.get(1), given.get(2)));
+                    new PortolanConfig.NodeTls(configured.get(0), configured.get(1), configured.get(2)));
         }
         files.forEach((key, file) -> {
             if (file.isEmpty()) {
-                settings.problem(
+                settings.reportProblem(
                         key,
                         "is missing: set all of " + String.join(", ", files.keySet()) + ", or none to use the certificate authority in api.pki");
             }
@@ -138,46 +138,46 @@ public final class ConfigReader {
         return Optional.empty();
     }
 
-    private void checkPeers(String self, List<PortolanConfig.Peer> peers) {
+    private void checkPeers(String nodeName, List<PortolanConfig.Peer> peers) {
         if (peers.isEmpty()) {
             return;
         }
         if (!CLUSTER_SIZES.contains(peers.size())) {
-            settings.problem(
+            settings.reportProblem(
                     "control.peers", "a control cluster has 1, 3 or 5 nodes, not " + peers.size());
         }
-        checkNames(self, peers);
+        checkPeerNames(nodeName, peers);
     }
 
     /**
  * Checks the settings of a joining node. Any cluster size is allowed, because nodes are added one at a time.
  */
-    private void checkJoin(String self, List<PortolanConfig.Peer> peers) {
+    private void checkJoin(String nodeName, List<PortolanConfig.Peer> peers) {
         // The name must be explicit: the default is probably taken by the first node.
         var _ = settings.required("node.name", text -> text);
-        checkNames(self, peers);
-        if (peers.stream().allMatch(peer -> peer.name().equals(self))) {
-            settings.problem(
+        checkPeerNames(nodeName, peers);
+        if (peers.stream().allMatch(peer -> peer.name().equals(nodeName))) {
+            settings.reportProblem(
                     "control.peers",
                     "must include a running node to join: {name, address}");
         }
     }
 
-    private void checkNames(String self, List<PortolanConfig.Peer> peers) {
-        if (peers.stream().noneMatch(peer -> peer.name().equals(self))) {
-            settings.problem("control.peers", "must include this node, " + self);
+    private void checkPeerNames(String nodeName, List<PortolanConfig.Peer> peers) {
+        if (peers.stream().noneMatch(peer -> peer.name().equals(nodeName))) {
+            settings.reportProblem("control.peers", "must include this node, " + nodeName);
         }
         if (peers.stream().map(PortolanConfig.Peer::name).distinct().count() < peers.size()) {
-            settings.problem("control.peers", "lists a node twice");
+            settings.reportProblem("control.peers", "lists a node twice");
         }
     }
 
     private PortolanConfig.Api api() {
         List<PortolanConfig.Token> tokens = new ArrayList<>();
-        for (String element : settings.elements("api.tokens")) {
+        for (String element : settings.elementKeys("api.tokens")) {
             Optional<Path> file = settings.required(element + ".tokenFile", Path::of);
             Optional<String> user = settings.required(element + ".user", text -> text);
-            List<String> groups = settings.texts(element + ".groups");
+            List<String> groups = settings.textList(element + ".groups");
             if (file.isPresent() && user.isPresent()) {
                 tokens.add(new PortolanConfig.Token(file.get(), user.get(), groups));
             }
@@ -185,7 +185,7 @@ public final class ConfigReader {
         return new PortolanConfig.Api(
                 settings.hostPort("api.listen", "0.0.0.0:8443"),
                 settings.path("api.pki", "/var/lib/portolan/pki"),
-                settings.texts("api.names"),
+                settings.textList("api.names"),
                 tokens);
     }
 
@@ -208,27 +208,27 @@ public final class ConfigReader {
     private PortolanConfig.Dns dns() {
         return new PortolanConfig.Dns(
                 settings.optionalPath("dns.corefile"),
-                near(),
+                nearestMember(),
                 settings.hostPort("dns.listen", "0.0.0.0:1053"),
                 settings.hostPort("dns.health", "0.0.0.0:8080"),
                 settings.hostPort("dns.ready", "0.0.0.0:8181"),
                 settings.hostPort("dns.metrics", "127.0.0.1:9153"),
                 new PortolanConfig.DnsUdp(
-                        settings.flag("dns.udp.cookies"),
+                        settings.booleanValue("dns.udp.cookies"),
                         settings.optionalPath("dns.udp.cookieSecretFile"),
-                        settings.number("dns.udp.repliesPerSecond", 0, 0, MOST_REPLIES)),
+                        settings.number("dns.udp.repliesPerSecond", 0, 0, MAX_REPLIES_PER_SECOND)),
                 settings.duration(
                         "dns.slowStart",
                         Duration.ofSeconds(30),
                         Duration.ZERO,
                         Duration.ofHours(1)),
-                settings.texts("dns.globalZones"));
+                settings.textList("dns.globalZones"));
     }
 
-    private Optional<String> near() {
+    private Optional<String> nearestMember() {
         String near = settings.text("dns.near", "");
-        if (!near.isEmpty() && !near.matches(NAME)) {
-            settings.problem(
+        if (!near.isEmpty() && !near.matches(DNS_LABEL)) {
+            settings.reportProblem(
                     "dns.near",
                     "\"" + near + "\" is not a valid member cluster name: use lower-case letters, digits and '-'");
             return Optional.empty();
@@ -263,7 +263,7 @@ public final class ConfigReader {
         } catch (URISyntaxException e) {
             // Reported below, like a URL that parses but is not HTTP.
         }
-        settings.problem(
+        settings.reportProblem(
                 "telemetry.traces",
                 "\"" + traces + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
         return new PortolanConfig.Telemetry(Optional.empty());

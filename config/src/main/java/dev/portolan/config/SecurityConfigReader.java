@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Reads and checks the settings of {@link SecurityConfig}. */
 final class SecurityConfigReader {
-    private static final List<String> ALGORITHMS =
+    private static final List<String> SIGNING_ALGORITHMS =
             List.of(
                     "RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384",
                     "PS512");
@@ -74,7 +74,7 @@ final class SecurityConfigReader {
     private String prefix(String key, String fallback) {
         String prefix = settings.text(key, "");
         if (prefix.startsWith("system:")) {
-            settings.problem(key, "must not begin with the reserved prefix system:");
+            settings.reportProblem(key, "must not begin with the reserved prefix system:");
         }
         return switch (prefix) {
             case "" -> fallback;
@@ -85,23 +85,23 @@ final class SecurityConfigReader {
 
     private Map<String, String> requiredClaims() {
         Map<String, String> claims = new HashMap<>();
-        for (String element : settings.elements("api.oidc.requiredClaims")) {
+        for (String element : settings.elementKeys("api.oidc.requiredClaims")) {
             String[] pair = settings.text(element, "").split("=", 2);
             if (pair.length == 2) {
                 claims.put(pair[0], pair[1]);
             } else {
-                settings.problem(element, "must be CLAIM=VALUE");
+                settings.reportProblem(element, "must be CLAIM=VALUE");
             }
         }
         return claims;
     }
 
     private List<String> algorithms() {
-        List<String> named = settings.texts("api.oidc.signingAlgorithms");
-        if (!ALGORITHMS.containsAll(named)) {
-            settings.problem("api.oidc.signingAlgorithms", "must be among " + ALGORITHMS);
+        List<String> configured = settings.textList("api.oidc.signingAlgorithms");
+        if (!SIGNING_ALGORITHMS.containsAll(configured)) {
+            settings.reportProblem("api.oidc.signingAlgorithms", "must be among " + SIGNING_ALGORITHMS);
         }
-        return named.isEmpty() ? List.of("RS256") : named;
+        return configured.isEmpty() ? List.of("RS256") : configured;
     }
 
     private Optional<SecurityConfig.Audit> audit() {

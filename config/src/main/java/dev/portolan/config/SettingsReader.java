@@ -22,37 +22,37 @@ import java.util.stream.Stream;
  * Typed access to settings from flags, the environment and the file, in that order of precedence. It records each key that is read, so that the others can be reported as unknown. An invalid value is reported and replaced by its default, so that one pass finds all problems.
  */
 final class SettingsReader {
-    private static final String PREFIX = "PORTOLAN_";
+    private static final String ENVIRONMENT_PREFIX = "PORTOLAN_";
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
 
-    private final Map<String, SettingValue> file;
+    private final Map<String, SettingValue> fileValues;
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final Map<String, String> flags;
     private final List<ConfigProblem> problems;
-    private final Set<String> known = new LinkedHashSet<>();
+    private final Set<String> knownKeys = new LinkedHashSet<>();
 
     SettingsReader(ConfigSources sources, List<ConfigProblem> problems) {
         this.problems = problems;
-        this.file = YamlSettings.flatten(sources.fileName(), sources.yaml(), problems);
+        this.fileValues = YamlSettings.flatten(sources.fileName(), sources.yaml(), problems);
         this.flags = sources.flags();
         sources.environment()
                 .forEach((name, value) -> {
-                    if (name.startsWith(PREFIX)) {
+                    if (name.startsWith(ENVIRONMENT_PREFIX)) {
                         environment.put(name, value);
                     }
                 });
     }
 
-    String text(String key, String fallback) {
-        return read(key, fallback, Function.identity());
+    String text(String key, String defaultValue) {
+        return read(key, defaultValue, Function.identity());
     }
 
-    HostPort hostPort(String key, String fallback) {
-        return read(key, HostPort.parse(fallback), HostPort::parse);
+    HostPort hostPort(String key, String defaultValue) {
+        return read(key, HostPort.parse(defaultValue), HostPort::parse);
     }
 
-    Path path(String key, String fallback) {
-        return read(key, Path.of(fallback), Path::of);
+    Path path(String key, String defaultValue) {
+        return read(key, Path.of(defaultValue), Path::of);
     }
 
     Optional<Path> optionalPath(String key) {
@@ -62,18 +62,18 @@ final class SettingsReader {
     /**
  * Reads a duration between {@code min} and {@code max}, inclusive.
  */
-    Duration duration(String key, Duration fallback, Duration least, Duration most) {
+    Duration duration(String key, Duration defaultValue, Duration min, Duration max) {
         return read(
                 key,
-                fallback,
+                defaultValue,
                 text -> {
                     Duration value = parseDuration(text);
-                    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
+                    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
                         throw new IllegalArgumentException(
                                 "must be "
-                                        + display(least)
+                                        + formatDuration(min)
                                         + " to "
-                                        + display(most)
+                                        + formatDuration(max)
                                         + ", not "
                                         + text);
                     }
@@ -81,14 +81,14 @@ final class SettingsReader {
                 });
     }
 
-    int number(String key, int fallback, int least, int most) {
+    int number(String key, int defaultValue, int min, int max) {
         return read(
                 key,
-                fallback,
+                defaultValue,
                 text -> {
                     try {
                         int value = Integer.parseInt(text);
-                        if (value >= least && value <= most) {
+                        if (value >= min && value <= max) {
                             return value;
                         }
                     } catch (NumberFormatException e) {
@@ -96,9 +96,9 @@ final class SettingsReader {
                     }
                     throw new IllegalArgumentException(
                             "must be a whole number from "
-                                    + least
+                                    + min
                                     + " to "
-                                    + most
+                                    + max
                                     + ", not \""
                                     + text
                                     + "\"");
@@ -108,7 +108,7 @@ final class SettingsReader {
     /**
  * Reads a boolean that defaults to false.
  */
-    boolean flag(String key) {
+    boolean booleanValue(String key) {
         return read(
                 key,
                 false,
@@ -125,28 +125,28 @@ final class SettingsReader {
     /** Returns true if any source sets a key below {@code section}. */
     boolean hasSection(String section) {
         String prefix = section + ".";
-        return Stream.concat(file.keySet().stream(), flags.keySet().stream())
+        return Stream.concat(fileValues.keySet().stream(), flags.keySet().stream())
                         .anyMatch(key -> key.startsWith(prefix))
                 || environment.keySet().stream()
-                        .anyMatch(name -> name.startsWith(variable(prefix)));
+                        .anyMatch(name -> name.startsWith(environmentVariable(prefix)));
     }
 
-    List<String> texts(String key) {
+    List<String> textList(String key) {
 
-        return elements(key).stream().map(element -> text(element, "")).toList();
+        return elementKeys(key).stream().map(element -> text(element, "")).toList();
     }
 
     /**
  * Returns the keys of a list's elements, such as {@code control.peers[0]}. Only the file can define a list.
  */
-    List<String> elements(String key) {
+    List<String> elementKeys(String key) {
         if (find(key).filter(value -> !value.text().isEmpty()).isPresent()) {
-            problem(key, "must be a list in the settings file, such as [a, b]");
+            reportProblem(key, "must be a list in the settings file, such as [a, b]");
         }
-        known.add(key);
+        knownKeys.add(key);
         Pattern element = Pattern.compile(Pattern.quote(key) + "\\[(\\d+)].*");
         int count =
-                file.keySet().stream()
+                fileValues.keySet().stream()
                         .map(element::matcher)
                         .filter(Matcher::matches)
                         .mapToInt(matcher -> Integer.parseInt(matcher.group(1)) + 1)
@@ -161,35 +161,35 @@ final class SettingsReader {
     <T> Optional<T> required(String key, Function<String, T> parser) {
         Optional<T> value = read(key, Optional.<T>empty(), text -> Optional.of(parser.apply(text)));
         if (value.isEmpty() && find(key).isEmpty()) {
-            problem(key, "is missing");
+            reportProblem(key, "is missing");
         }
         return value;
     }
 
-    void problem(String key, String message) {
-        String where =
+    void reportProblem(String key, String message) {
+        String location =
                 find(key)
-                        .map(SettingValue::where)
+                        .map(SettingValue::location)
                         .or(() ->
-                                file.entrySet().stream()
+                                fileValues.entrySet().stream()
                                         .filter(entry -> entry.getKey().startsWith(parent(key)))
-                                        .map(entry -> entry.getValue().where())
+                                        .map(entry -> entry.getValue().location())
                                         .findFirst())
                         .orElse("settings");
-        problems.add(new ConfigProblem(where, key, message));
+        problems.add(new ConfigProblem(location, key, message));
     }
 
     /**
  * Reports every key that is set but was never read. Call it after reading all settings.
  */
-    void refuseUnknown() {
-        file.forEach((key, value) -> {
-            if (!known.contains(key)) {
-                problems.add(new ConfigProblem(value.where(), key, unknown(key)));
+    void reportUnknownKeys() {
+        fileValues.forEach((key, value) -> {
+            if (!knownKeys.contains(key)) {
+                problems.add(new ConfigProblem(value.location(), key, unknownKeyMessage(key)));
             }
         });
         Set<String> variables = new LinkedHashSet<>();
-        known.forEach(key -> variables.add(variable(key)));
+        knownKeys.forEach(key -> variables.add(environmentVariable(key)));
         environment.keySet().stream()
                 .sorted()
                 .filter(name -> !variables.contains(name))
@@ -201,22 +201,22 @@ final class SettingsReader {
                                         "matches no setting")));
         flags.keySet().stream()
                 .sorted()
-                .filter(key -> !known.contains(key))
-                .forEach(key -> problems.add(new ConfigProblem("flag --set", key, unknown(key))));
+                .filter(key -> !knownKeys.contains(key))
+                .forEach(key -> problems.add(new ConfigProblem("flag --set", key, unknownKeyMessage(key))));
     }
 
-    private <T> T read(String key, T fallback, Function<String, T> parser) {
-        known.add(key);
+    private <T> T read(String key, T defaultValue, Function<String, T> parser) {
+        knownKeys.add(key);
         Optional<SettingValue> found = find(key);
         if (found.isEmpty()) {
-            return fallback;
+            return defaultValue;
         }
         try {
             return parser.apply(found.get().text());
         } catch (IllegalArgumentException e) {
             problems.add(
-                    new ConfigProblem(found.get().where(), key, String.valueOf(e.getMessage())));
-            return fallback;
+                    new ConfigProblem(found.get().location(), key, String.valueOf(e.getMessage())));
+            return defaultValue;
         }
     }
 
@@ -224,37 +224,37 @@ final class SettingsReader {
         if (flags.containsKey(key)) {
             return Optional.of(new SettingValue(flags.getOrDefault(key, ""), "flag --set"));
         }
-        String variable = variable(key);
+        String variable = environmentVariable(key);
         if (environment.containsKey(variable)) {
             return Optional.of(
                     new SettingValue(
                             environment.getOrDefault(variable, ""), "environment " + variable));
         }
-        return Optional.ofNullable(file.get(key));
+        return Optional.ofNullable(fileValues.get(key));
     }
 
-    private String unknown(String key) {
-        return known.stream()
+    private String unknownKeyMessage(String key) {
+        return knownKeys.stream()
                 .filter(candidate -> !candidate.contains("["))
-                .filter(candidate -> distance(candidate, key) <= 3)
+                .filter(candidate -> editDistance(candidate, key) <= 3)
                 .findFirst()
                 .map(candidate -> "is not a setting; did you mean " + candidate + "?")
                 .orElse("is not a setting; expected one of " + siblings(key));
     }
 
     private List<String> siblings(String key) {
-        List<String> near =
+        List<String> siblingKeys =
                 new ArrayList<>(
-                        known.stream()
+                        knownKeys.stream()
                                 .filter(candidate -> parent(candidate).equals(parent(key)))
                                 .toList());
-        if (near.isEmpty()) {
-            known.stream()
+        if (siblingKeys.isEmpty()) {
+            knownKeys.stream()
                     .map(candidate -> candidate.replaceAll("\\..*", ""))
                     .distinct()
-                    .forEach(near::add);
+                    .forEach(siblingKeys::add);
         }
-        return near;
+        return siblingKeys;
     }
 
     private static String parent(String key) {
@@ -265,8 +265,8 @@ final class SettingsReader {
     /**
  * Returns a key's environment variable: {@code PORTOLAN_NODE_DATA_DIR} for {@code node.dataDir}.
  */
-    static String variable(String key) {
-        return PREFIX
+    static String environmentVariable(String key) {
+        return ENVIRONMENT_PREFIX
                 + key.replaceAll("([a-z])([A-Z])", "$1_$2")
                         .replaceAll("[.\\[\\]]+", "_")
                         .toUpperCase(Locale.ROOT);
@@ -287,7 +287,7 @@ final class SettingsReader {
         };
     }
 
-    private static String display(Duration duration) {
+    private static String formatDuration(Duration duration) {
         long millis = duration.toMillis();
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
@@ -295,15 +295,15 @@ final class SettingsReader {
 /**
  * Returns the Levenshtein distance.
  */
-    private static int distance(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[] row = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {
             int diagonal = row[0];
             row[0] = i;
             for (int j = 1; j <= b.length(); j++) {
                 int above = row[j];
-                int change = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                row[j] = Math.min(Math.min(row[j] + 1, row[j - 1] + 1), diagonal + change);
+                int substitutionCost = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
+                row[j] = Math.min(Math.min(row[j] + 1, row[j - 1] + 1), diagonal + substitutionCost);
                 diagonal = above;
             }
         }

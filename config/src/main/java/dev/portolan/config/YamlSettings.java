@@ -37,7 +37,7 @@ final class YamlSettings {
         try {
             new Compose(LoadSettings.builder().setUseMarks(true).build())
                     .composeString(yaml)
-                    .ifPresent(settings::root);
+                    .ifPresent(settings::walkRoot);
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
             problems.add(
@@ -48,13 +48,13 @@ final class YamlSettings {
         return settings.values;
     }
 
-    private void root(Node node) {
+    private void walkRoot(Node node) {
         if (node instanceof MappingNode) {
             walk("", node);
         } else if (!(node instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
             problems.add(
                     new ConfigProblem(
-                            where(node),
+                            location(node),
                             "",
                             "must be a mapping of sections such as node:, api: and dns:"));
         }
@@ -62,7 +62,7 @@ final class YamlSettings {
 
     private void walk(String path, Node node) {
         switch (node) {
-            case MappingNode mapping -> mapping.getValue().forEach(entry -> entry(path, entry));
+            case MappingNode mapping -> mapping.getValue().forEach(entry -> walkEntry(path, entry));
             case SequenceNode sequence -> {
                 int index = 0;
                 for (Node item : sequence.getValue()) {
@@ -72,36 +72,36 @@ final class YamlSettings {
             case ScalarNode scalar -> put(path, scalar);
             default ->
                     problems.add(
-                            new ConfigProblem(where(node), path, "aliases are not supported here"));
+                            new ConfigProblem(location(node), path, "aliases are not supported here"));
         }
     }
 
-    private void entry(String path, NodeTuple entry) {
+    private void walkEntry(String path, NodeTuple entry) {
         if (entry.getKeyNode() instanceof ScalarNode key) {
             walk(
                     path.isEmpty() ? key.getValue() : path + "." + key.getValue(),
                     entry.getValueNode());
         } else {
             problems.add(
-                    new ConfigProblem(where(entry.getKeyNode()), path, "a key must be a scalar"));
+                    new ConfigProblem(location(entry.getKeyNode()), path, "a key must be a scalar"));
         }
     }
 
     private void put(String path, ScalarNode scalar) {
         SettingValue earlier =
-                values.putIfAbsent(path, new SettingValue(scalar.getValue(), where(scalar)));
+                values.putIfAbsent(path, new SettingValue(scalar.getValue(), location(scalar)));
         if (earlier != null) {
             problems.add(
                     new ConfigProblem(
-                            where(scalar), path, "is set twice; first at " + earlier.where()));
+                            location(scalar), path, "is set twice; first at " + earlier.location()));
         }
     }
 
-    private String where(Node node) {
+    private String location(Node node) {
         return fileName
                 + Optional.of(node)
                         .flatMap(Node::getStartMark)
-                        .map(m -> ":" + (m.getLine() + 1))
+                        .map(mark -> ":" + (mark.getLine() + 1))
                         .orElse("");
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 class ConfigReaderTest {
     @Test
     void anEmptyFileGivesTheDefaults() {
-        PortolanConfig config = valid("");
+        PortolanConfig config = readValid("");
 
         assertThat(config.api().listen()).isEqualTo(new HostPort("0.0.0.0", 8443));
         assertThat(config.control().electionTimeout()).isEqualTo(Duration.ofMillis(1500));
@@ -27,7 +27,7 @@ class ConfigReaderTest {
     @Test
     void readsEverySection() {
         PortolanConfig config =
-                valid(
+                readValid(
                         """
                         node:
                           name: a
@@ -60,7 +60,7 @@ class ConfigReaderTest {
     @Test
     void reportsAllProblemsAtOnceWithFileAndLine() {
         assertThat(
-                        problems(
+                        readProblems(
                                 """
                                 node:
                                   name: Not_A_Label
@@ -80,10 +80,10 @@ class ConfigReaderTest {
     }
 
     @Test
-    void theCertificateOfANodeIsAllOfItsFilesOrNone() {
-        assertThat(valid("").control().tls()).isEmpty();
+    void nodeTlsRequiresAllThreeFilesOrNone() {
+        assertThat(readValid("").control().tls()).isEmpty();
         assertThat(
-                        valid(
+                        readValid(
                                         """
                                         control:
                                           tls: {certificate: a.crt, key: a.key, authority: ca.crt}
@@ -94,7 +94,7 @@ class ConfigReaderTest {
                         new PortolanConfig.NodeTls(
                                 Path.of("a.crt"), Path.of("a.key"), Path.of("ca.crt")));
         assertThat(
-                        problems(
+                        readProblems(
                                 """
                                 control:
                                   tls:
@@ -108,7 +108,7 @@ class ConfigReaderTest {
     @Test
     void refusesAControlClusterOfTwo() {
         assertThat(
-                        problems(
+                        readProblems(
                                 """
                                 node: {name: a}
                                 control:
@@ -124,7 +124,7 @@ class ConfigReaderTest {
     @Test
     void aNodeJoinsAClusterOfAnySize() {
         PortolanConfig.Control control =
-                valid(
+                readValid(
                                 """
                                 node: {name: b}
                                 control:
@@ -137,17 +137,17 @@ class ConfigReaderTest {
 
         assertThat(control.join()).isTrue();
         assertThat(control.peers()).hasSize(2);
-        assertThat(valid("").control().join()).isFalse();
+        assertThat(readValid("").control().join()).isFalse();
     }
 
     @Test
-    void saysAllThatANodeLacksToJoin() {
-        assertThat(problems("control: {join: true}"))
+    void reportsEverySettingThatAJoiningNodeLacks() {
+        assertThat(readProblems("control: {join: true}"))
                 .containsExactly(
                         "settings: node.name: is missing",
                         "portolan.yaml:1: control.peers: must include this node, portolan-1",
                         "portolan.yaml:1: control.peers: must include a running node to join: {name, address}");
-        assertThat(problems("control: {join: maybe}"))
+        assertThat(readProblems("control: {join: maybe}"))
                 .containsExactly(
                         "portolan.yaml:1: control.join: must be true or false, not \"maybe\"");
     }
@@ -155,7 +155,7 @@ class ConfigReaderTest {
     @Test
     void refusesAPeerWithoutAnAddressAndAClusterWithoutThisNode() {
         assertThat(
-                        problems(
+                        readProblems(
                                 """
                                 node: {name: a}
                                 control:
@@ -215,7 +215,7 @@ class ConfigReaderTest {
 
     @Test
     void refusesTextThatIsNotYaml() {
-        assertThat(problems("node: ["))
+        assertThat(readProblems("node: ["))
                 .hasSize(1)
                 .first()
                 .asString()
@@ -224,7 +224,7 @@ class ConfigReaderTest {
 
     @Test
     void refusesAHeartbeatThatIsTooSlowForItsElectionTimeout() {
-        assertThat(problems("control: {electionTimeout: 1s, heartbeat: 900ms}"))
+        assertThat(readProblems("control: {electionTimeout: 1s, heartbeat: 900ms}"))
                 .singleElement()
                 .asString()
                 .contains("at most a third");
@@ -232,18 +232,18 @@ class ConfigReaderTest {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1:80,127.0.0.1,80", "[::1]:443,::1,443", "node-1:0,node-1,0"})
-    void readsAddresses(String text, String host, int port) {
+    void parsesHostAndPort(String text, String host, int port) {
         assertThat(HostPort.parse(text)).isEqualTo(new HostPort(host, port)).hasToString(text);
     }
 
-    private static PortolanConfig valid(String yaml) {
+    private static PortolanConfig readValid(String yaml) {
         return switch (ConfigReader.read(ConfigSources.ofFile("portolan.yaml", yaml))) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid invalid -> throw new AssertionError(invalid.describe());
         };
     }
 
-    private static List<String> problems(String yaml) {
+    private static List<String> readProblems(String yaml) {
         return switch (ConfigReader.read(ConfigSources.ofFile("portolan.yaml", yaml))) {
             case ConfigResult.Valid valid -> throw new AssertionError("valid: " + valid.config());
             case ConfigResult.Invalid invalid ->

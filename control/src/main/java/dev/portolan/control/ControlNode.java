@@ -8,22 +8,22 @@ import dev.portolan.control.encryption.EncryptingStore;
 import dev.portolan.control.encryption.KeyRotationLoop;
 import dev.portolan.control.encryption.SecretCipher;
 import dev.portolan.control.log.DurableLog;
-import dev.portolan.control.log.LeaderState;
+import dev.portolan.control.log.LeadershipNotifier;
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.RaftCommandLog;
 import dev.portolan.control.log.RaftOptions;
-import dev.portolan.control.log.Steering;
-import dev.portolan.control.raft.Timing;
-import dev.portolan.control.state.Command;
+import dev.portolan.control.log.RaftAdmin;
+import dev.portolan.control.raft.RaftTiming;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Limits;
-import dev.portolan.control.watch.LocalCopy;
-import dev.portolan.model.control.Backups;
+import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.watch.LocalState;
+import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
-import dev.portolan.model.control.LeaseBook;
+import dev.portolan.model.control.LeaseStore;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
@@ -33,7 +33,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
-import dev.portolan.model.volume.EpochBook;
+import dev.portolan.model.volume.EpochStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,46 +51,46 @@ import java.util.function.Function;
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
-    private static final int ATOMIX_SEGMENT = 16 * 1024 * 1024;
-    private static final Duration FETCHING = Duration.ofMinutes(2);
+    private static final int ATOMIX_SEGMENT_BYTES = 16 * 1024 * 1024;
+    private static final Duration SNAPSHOT_FETCH_TIMEOUT = Duration.ofMinutes(2);
 
     private final ControlOptions options;
-    private final LocalCopy copy;
-    private final FileSnapshots snapshots;
+    private final LocalState localState;
+    private final FileSnapshotStore snapshots;
     private final DurableLog log;
-    private final Proposer proposer;
-    private final FeatureLevels levels;
+    private final CommandProposer proposer;
+    private final FeatureLevelReporter levelReporter;
     private final SecretCipher cipher;
     private final KeyRotationLoop keyRotation;
     private final ResourceStore store;
-    private final ReplicatedBooks books;
-    private final StoredEvents events;
+    private final ReplicatedCoordinator coordinator;
+    private final StoreEventSink events;
     private final ControlCluster cluster;
-    private final LeaderState leadership = new LeaderState();
+    private final LeadershipNotifier leadership = new LeadershipNotifier();
 
-    private ControlNode(ControlOptions options, Function<Replica, DurableLog> opener) {
+    private ControlNode(ControlOptions options, Function<StateMachineReplica, DurableLog> logFactory) {
         this.options = options;
         this.cipher = new SecretCipher(options.keyFile());
-        this.copy = new LocalCopy(FederationState.empty());
+        this.localState = new LocalState(FederationState.empty());
         this.snapshots =
-                new FileSnapshots(options.dataDir().resolve(FileSnapshots.FOLDER), FETCHING);
-        Replica replica = new Replica(copy, snapshots);
-        this.log = opener.apply(replica);
+                new FileSnapshotStore(options.dataDir().resolve(FileSnapshotStore.DIRECTORY_NAME), SNAPSHOT_FETCH_TIMEOUT);
+        StateMachineReplica replica = new StateMachineReplica(localState, snapshots);
+        this.log = logFactory.apply(replica);
         this.cluster =
-                log instanceof Steering steering
-                        ? new ReplicatedCluster(
-                                steering, options.electionTimeout(), options.writePatience())
-                        : new SettledCluster(options, log.leadership());
+                log instanceof RaftAdmin raftAdmin
+                        ? new DynamicControlCluster(
+                                raftAdmin, options.electionTimeout(), options.writeTimeout())
+                        : new StaticControlCluster(options, log.leadership());
         this.proposer =
-                new Proposer(log, replica, options.nodeId().value(), options.writePatience());
-        this.levels =
-                new FeatureLevels(
+                new CommandProposer(log, replica, options.nodeId().value(), options.writeTimeout());
+        this.levelReporter =
+                new FeatureLevelReporter(
                         proposer,
-                        copy::state,
+                        localState::state,
                         options.nodeId().value(),
                         this::nodeNames,
                         FeatureLevel.NEWEST);
-        var replicated = new ReplicatedStore(log, copy, proposer, options.readPatience());
+        var replicated = new ReplicatedStore(log, localState, proposer, options.readTimeout());
         this.store = new EncryptingStore(replicated, cipher);
         this.keyRotation =
                 new KeyRotationLoop(
@@ -100,11 +100,11 @@ public final class ControlNode implements AutoCloseable {
                         this::nodeNames,
                         leadership,
                         options.clock());
-        this.books = new ReplicatedBooks(replicated, proposer);
-        this.events = new StoredEvents(store, options.clock());
+        this.coordinator = new ReplicatedCoordinator(replicated, proposer);
+        this.events = new StoreEventSink(store, options.clock());
         log.leadership().onChange(this::beginTerm);
         beginTerm();
-        levels.start();
+        levelReporter.start();
         if (options.keyFile().isPresent()) {
             keyRotation.start();
         }
@@ -116,19 +116,19 @@ public final class ControlNode implements AutoCloseable {
 
     /**
  * Starts a node. Connecting to peers and electing a leader happen in the background; see {@link #awaitReady}.
- * @param fatal called if continuing could lose or corrupt data; must end the process
+ * @param fatalHandler called if continuing could lose or corrupt data; must end the process
  * @throws IllegalStateException if the data directory is in use, damaged or belongs to other peers
  * @throws java.io.UncheckedIOException if the directory or the port cannot be used
  */
-    public static ControlNode start(ControlOptions options, FatalHandler fatal) {
+    public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
         return new ControlNode(
                 options,
                 replica ->
                         switch (options.engine()) {
                             case PORTOLAN ->
-                                    RaftCommandLog.start(raftOptions(options), replica, fatal);
+                                    RaftCommandLog.start(raftOptions(options), replica, fatalHandler);
                             case ATOMIX ->
-                                    AtomixCommandLog.start(atomixOptions(options), replica, fatal);
+                                    AtomixCommandLog.start(atomixOptions(options), replica, fatalHandler);
                         });
     }
 
@@ -139,7 +139,7 @@ public final class ControlNode implements AutoCloseable {
                 options.peers(),
                 options.join(),
                 options.dataDir(),
-                new Timing(options.electionTimeout(), options.heartbeat()),
+                new RaftTiming(options.electionTimeout(), options.heartbeat()),
                 options.credentials(),
                 options.routes());
     }
@@ -150,8 +150,8 @@ public final class ControlNode implements AutoCloseable {
                 options.nodeId(),
                 options.peers(),
                 options.dataDir(),
-                new Timing(options.electionTimeout(), options.heartbeat()),
-                ATOMIX_SEGMENT,
+                new RaftTiming(options.electionTimeout(), options.heartbeat()),
+                ATOMIX_SEGMENT_BYTES,
                 options.credentials());
     }
 
@@ -166,13 +166,13 @@ public final class ControlNode implements AutoCloseable {
  * Waits until this node has reached a leader and applied every write acknowledged so far.
  * @throws StoreException on timeout
  */
-    public void awaitReady(Duration patience) {
-        LogIndex index = log.readIndex(patience);
+    public void awaitReady(Duration timeout) {
+        LogIndex index = log.readIndex(timeout);
         LOG.info(
                 "node={} ready=true index={} revision={}",
                 options.nodeId(),
                 index.value(),
-                copy.state().revision());
+                localState.state().revision());
     }
 
     /**
@@ -180,10 +180,10 @@ public final class ControlNode implements AutoCloseable {
  * @return true if there is state to serve before a leader is reached
  * @throws StoreException on timeout
  */
-    public boolean recall(Duration patience) {
+    public boolean awaitLocalRecovery(Duration timeout) {
         try {
-            LogIndex index = log.recalled().get(patience.toMillis(), TimeUnit.MILLISECONDS);
-            Revision revision = copy.state().revision();
+            LogIndex index = log.whenReplayed().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            Revision revision = localState.state().revision();
             LOG.info("node={} recalled={} revision={}", options.nodeId(), index.value(), revision);
             return revision.isAfter(Revision.ZERO);
         } catch (ExecutionException | TimeoutException e) {
@@ -212,15 +212,15 @@ public final class ControlNode implements AutoCloseable {
     }
 
     public PlanCommitter committer() {
-        return books;
+        return coordinator;
     }
 
-    public EpochBook epochs() {
-        return books;
+    public EpochStore epochs() {
+        return coordinator;
     }
 
-    public LeaseBook leases() {
-        return books;
+    public LeaseStore leases() {
+        return coordinator;
     }
 
     /**
@@ -241,11 +241,11 @@ public final class ControlNode implements AutoCloseable {
         return events;
     }
 
-    public Backups backups() {
+    public BackupSource backupSource() {
         return new OnlineBackups(
                 options.cluster(),
-                () -> log.readIndex(options.readPatience()),
-                copy::state,
+                () -> log.readIndex(options.readTimeout()),
+                localState::state,
                 options.clock());
     }
 
@@ -257,7 +257,7 @@ public final class ControlNode implements AutoCloseable {
  * Returns the latest locally applied state, which may lag behind the leader's.
  */
     public FederationState state() {
-        return copy.state();
+        return localState.state();
     }
 
     /**
@@ -270,16 +270,16 @@ public final class ControlNode implements AutoCloseable {
     /**
  * Returns the number of journal fsyncs since this node started.
  */
-    public long forced() {
-        return log.forced();
+    public long fsyncCount() {
+        return log.syncCount();
     }
 
     /**
  * Transfers leadership to another node if this node leads. Call before shutdown, so that the other nodes do not wait for an election timeout.
  */
-    public void retire() {
-        if (leadership.leading().isPresent()) {
-            LOG.info("node={} retired={}", options.nodeId(), cluster.transfer(Optional.empty()));
+    public void transferLeadership() {
+        if (leadership.leaderTerm().isPresent()) {
+            LOG.info("node={} retired={}", options.nodeId(), cluster.transferLeadership(Optional.empty()));
         }
     }
 
@@ -290,29 +290,29 @@ public final class ControlNode implements AutoCloseable {
     public void close() {
         leadership.close();
         keyRotation.close();
-        levels.close();
+        levelReporter.close();
         events.close();
         log.close();
         snapshots.close();
-        copy.close();
+        localState.close();
     }
 
     /**
  * Handles a leadership change. A newly elected leader commits its term, which fences earlier leaders, before its controllers may act.
  */
     private synchronized void beginTerm() {
-        Optional<Term> elected = log.leadership().leading();
+        Optional<Term> electedTerm = log.leadership().leaderTerm();
         leadership.set(Optional.empty());
-        while (elected.isPresent() && log.leadership().leading().equals(elected)) {
-            Term term = elected.get();
+        while (electedTerm.isPresent() && log.leadership().leaderTerm().equals(electedTerm)) {
+            Term term = electedTerm.get();
             try {
-                proposer.propose(new Command.BeginTerm(term));
-                configure();
-                if (cluster instanceof ReplicatedCluster nodes) {
-                    nodes.moveTo(own());
+                proposer.propose(new StoreCommand.BeginTerm(term));
+                proposeLimits();
+                if (cluster instanceof DynamicControlCluster dynamicCluster) {
+                    dynamicCluster.updateSelfAddress(selfAddress());
                 }
                 LOG.info("node={} leading=true term={}", options.nodeId(), term.value());
-                leadership.set(elected);
+                leadership.set(electedTerm);
                 return;
             } catch (StoreException e) {
                 LOG.warn(
@@ -324,7 +324,7 @@ public final class ControlNode implements AutoCloseable {
         }
     }
 
-    private NodeAddress own() {
+    private NodeAddress selfAddress() {
         return options.peers().stream()
                 .filter(peer -> peer.node().equals(options.nodeId()))
                 .findFirst()
@@ -334,15 +334,15 @@ public final class ControlNode implements AutoCloseable {
     /**
  * Replicates this node's configured retention limits if they differ from those in the state.
  */
-    private void configure() {
-        Limits limits = options.limits();
-        if (!copy.state().limits().equals(limits)) {
-            proposer.propose(new Command.Configure(limits));
+    private void proposeLimits() {
+        RetentionLimits limits = options.limits();
+        if (!localState.state().limits().equals(limits)) {
+            proposer.propose(new StoreCommand.Configure(limits));
         }
     }
 
-    private static void halt(String what, Throwable cause) {
-        LOG.error("node=halted cause=\"{}\"", what, cause);
+    private static void halt(String message, Throwable cause) {
+        LOG.error("node=halted cause=\"{}\"", message, cause);
         Runtime.getRuntime().halt(70);
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.control;
 
 import dev.portolan.control.peer.CredentialSource;
-import dev.portolan.control.state.Limits;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * @param dataDir this node's directory on durable storage
  * @param electionTimeout the time without contact with the leader after which a node starts an election
  * @param heartbeat the leader's heartbeat interval; at most half the election timeout
- * @param writePatience the time allowed for a write to be committed and applied locally
- * @param readPatience the time allowed for a linearizable read to obtain a read index
+ * @param writeTimeout the time allowed for a write to be committed and applied locally
+ * @param readTimeout the time allowed for a linearizable read to obtain a read index
  * @param limits the retention limits; the leader's apply to all nodes
  * @param clock the source of timestamps
  * @param credentials this node's certificate for mutual TLS, required if there are other nodes; see {@link dev.portolan.control.peer.PeerIdentity}
@@ -37,16 +37,16 @@ public record ControlOptions(
         Path dataDir,
         Duration electionTimeout,
         Duration heartbeat,
-        Duration writePatience,
-        Duration readPatience,
-        Limits limits,
+        Duration writeTimeout,
+        Duration readTimeout,
+        RetentionLimits limits,
         InstantSource clock,
         Optional<CredentialSource> credentials,
         boolean join,
-        Engine engine,
+        LogEngine engine,
         List<NodeAddress> routes,
         Optional<Path> keyFile) {
-    private static final Duration ELECTION = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     public ControlOptions {
         peers = List.copyOf(peers);
@@ -67,91 +67,91 @@ public record ControlOptions(
                 nodeId,
                 peers,
                 dataDir,
-                ELECTION,
-                ELECTION.dividedBy(5),
+                DEFAULT_ELECTION_TIMEOUT,
+                DEFAULT_ELECTION_TIMEOUT.dividedBy(5),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
-                Limits.INITIAL,
+                RetentionLimits.INITIAL,
                 clock,
                 Optional.empty(),
                 false,
-                Engine.PORTOLAN,
+                LogEngine.PORTOLAN,
                 List.of(),
                 Optional.empty());
     }
 
-    public ControlOptions withLimits(Limits changed) {
-        return with(draft -> draft.limits = changed);
+    public ControlOptions withLimits(RetentionLimits newLimits) {
+        return with(builder -> builder.limits = newLimits);
     }
 
-    public ControlOptions withElectionTimeout(Duration timeout, Duration beat) {
-        return with(draft -> {
-            draft.electionTimeout = timeout;
-            draft.heartbeat = beat;
+    public ControlOptions withElectionTimeout(Duration timeout, Duration heartbeatInterval) {
+        return with(builder -> {
+            builder.electionTimeout = timeout;
+            builder.heartbeat = heartbeatInterval;
         });
     }
 
     public ControlOptions withCredentials(CredentialSource source) {
-        return with(draft -> draft.credentials = Optional.of(source));
+        return with(builder -> builder.credentials = Optional.of(source));
     }
 
-    public ControlOptions withJoin(boolean joins) {
-        return with(draft -> draft.join = joins);
+    public ControlOptions withJoin(boolean shouldJoin) {
+        return with(builder -> builder.join = shouldJoin);
     }
 
-    public ControlOptions withEngine(Engine other) {
-        return with(draft -> draft.engine = other);
+    public ControlOptions withEngine(LogEngine newEngine) {
+        return with(builder -> builder.engine = newEngine);
     }
 
-    public ControlOptions withRoutes(List<NodeAddress> others) {
-        return with(draft -> draft.routes = others);
+    public ControlOptions withRoutes(List<NodeAddress> newRoutes) {
+        return with(builder -> builder.routes = newRoutes);
     }
 
     public ControlOptions withKeyFile(Path file) {
-        return with(draft -> draft.keyFile = Optional.of(file));
+        return with(builder -> builder.keyFile = Optional.of(file));
     }
 
     /** The fields that a copy can change. */
-    private static final class Draft {
+    private static final class Builder {
         private Duration electionTimeout;
         private Duration heartbeat;
-        private Limits limits;
+        private RetentionLimits limits;
         private Optional<CredentialSource> credentials;
         private boolean join;
-        private Engine engine;
+        private LogEngine engine;
         private List<NodeAddress> routes;
         private Optional<Path> keyFile;
 
-        private Draft(ControlOptions from) {
-            this.electionTimeout = from.electionTimeout;
-            this.heartbeat = from.heartbeat;
-            this.limits = from.limits;
-            this.credentials = from.credentials;
-            this.join = from.join;
-            this.engine = from.engine;
-            this.routes = from.routes;
-            this.keyFile = from.keyFile;
+        private Builder(ControlOptions options) {
+            this.electionTimeout = options.electionTimeout;
+            this.heartbeat = options.heartbeat;
+            this.limits = options.limits;
+            this.credentials = options.credentials;
+            this.join = options.join;
+            this.engine = options.engine;
+            this.routes = options.routes;
+            this.keyFile = options.keyFile;
         }
     }
 
-    private ControlOptions with(Consumer<Draft> change) {
-        Draft draft = new Draft(this);
-        change.accept(draft);
+    private ControlOptions with(Consumer<Builder> change) {
+        Builder builder = new Builder(this);
+        change.accept(builder);
         return new ControlOptions(
                 cluster,
                 nodeId,
                 peers,
                 dataDir,
-                draft.electionTimeout,
-                draft.heartbeat,
-                writePatience,
-                readPatience,
-                draft.limits,
+                builder.electionTimeout,
+                builder.heartbeat,
+                writeTimeout,
+                readTimeout,
+                builder.limits,
                 clock,
-                draft.credentials,
-                draft.join,
-                draft.engine,
-                draft.routes,
-                draft.keyFile);
+                builder.credentials,
+                builder.join,
+                builder.engine,
+                builder.routes,
+                builder.keyFile);
     }
 }

@@ -6,7 +6,7 @@ import dev.portolan.control.state.StorageUsage.Amount;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -93,9 +93,9 @@ public final class QuotaStore implements ResourceStore {
                             || state.usage().total().bytes() > 2 * storeLimit.bytes();
             if (full
                     && !isExempt(namespace)
-                    && dependencies(commit.placement())
+                    && dependencyCount(commit.placement())
                             > state.get(commit.key())
-                                    .map(old -> dependencies(old.content()))
+                                    .map(old -> dependencyCount(old.content()))
                                     .orElse(-1)) {
                 throw new StoreException(
                         StoreException.Reason.QUOTA_EXCEEDED,
@@ -108,7 +108,7 @@ public final class QuotaStore implements ResourceStore {
         };
     }
 
-    private static int dependencies(Document placement) {
+    private static int dependencyCount(Document placement) {
         return placement.at("spec", "dependencies").size();
     }
 
@@ -126,7 +126,7 @@ public final class QuotaStore implements ResourceStore {
             case Write.Update update -> {
                 // Read through the store: the state holds Secrets encrypted, which changes their
                 // size.
-                Optional<StoredObject> before = store.get(update.key(), ReadLevel.LOCAL);
+                Optional<StoredObject> before = store.get(update.key(), ReadConsistency.LOCAL);
                 Amount growth = Amount.growth(before, update.content());
                 yield growth.bytes() <= METADATA_BYTES
                                 && before.filter(old ->
@@ -158,13 +158,13 @@ public final class QuotaStore implements ResourceStore {
     private synchronized void reserve(Map<Namespace, Amount> growth) {
         StorageUsage usage = states.get().usage();
         growth.forEach((namespace, amount) ->
-                require(
+                requireWithinLimit(
                         "namespace " + namespace,
                         "storage.namespace",
                         usage.in(namespace).plus(inFlight.getOrDefault(namespace, Amount.ZERO)),
                         amount,
                         namespaceLimit));
-        require(
+        requireWithinLimit(
                 "the store",
                 "storage.total",
                 inFlight.values().stream().reduce(usage.total(), Amount::plus),
@@ -179,17 +179,17 @@ public final class QuotaStore implements ResourceStore {
                         namespace, (_, held) -> held.equals(amount) ? null : held.minus(amount)));
     }
 
-    private static void require(
-            String scope, String setting, Amount used, Amount more, Amount limit) {
-        if (more.objects() > 0 && used.objects() + more.objects() > limit.objects()) {
+    private static void requireWithinLimit(
+            String scope, String setting, Amount used, Amount added, Amount limit) {
+        if (added.objects() > 0 && used.objects() + added.objects() > limit.objects()) {
             throw exceeded(
                     "%s holds %d of %d objects".formatted(scope, used.objects(), limit.objects()),
                     setting + ".objects");
         }
-        if (more.bytes() > 0 && used.bytes() + more.bytes() > limit.bytes()) {
+        if (added.bytes() > 0 && used.bytes() + added.bytes() > limit.bytes()) {
             throw exceeded(
                     "%s holds %d of %d bytes, and the request adds %d"
-                            .formatted(scope, used.bytes(), limit.bytes(), more.bytes()),
+                            .formatted(scope, used.bytes(), limit.bytes(), added.bytes()),
                     setting + ".megabytes");
         }
     }
@@ -209,12 +209,12 @@ public final class QuotaStore implements ResourceStore {
     }
 
     @Override
-    public Optional<StoredObject> get(ResourceKey key, ReadLevel level) {
+    public Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
         return store.get(key, level);
     }
 
     @Override
-    public ResourceList list(ResourceType type, Namespace namespace, ReadLevel level) {
+    public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
         return store.list(type, namespace, level);
     }
 

@@ -1,9 +1,9 @@
 package dev.portolan.control;
 
 import dev.portolan.control.log.CommandLog;
-import dev.portolan.control.state.Command;
-import dev.portolan.control.state.Result;
-import dev.portolan.control.watch.LocalCopy;
+import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.state.StoreResult;
+import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
@@ -15,31 +15,31 @@ import java.time.Duration;
  */
 final class ReplicatedStore extends VersionedStore {
     private final CommandLog log;
-    private final Proposer proposer;
-    private final Duration patience;
+    private final CommandProposer proposer;
+    private final Duration readTimeout;
 
-    ReplicatedStore(CommandLog log, LocalCopy copy, Proposer proposer, Duration patience) {
-        super(copy, patience);
+    ReplicatedStore(CommandLog log, LocalState localState, CommandProposer proposer, Duration readTimeout) {
+        super(localState, readTimeout);
         this.log = log;
         this.proposer = proposer;
-        this.patience = patience;
+        this.readTimeout = readTimeout;
     }
 
     @Override
-    Result carryOut(Command command) {
+    StoreResult execute(StoreCommand command) {
         return proposer.propose(command);
     }
 
     @Override
-    void confirm() {
-        log.readIndex(patience);
+    void awaitReadIndex() {
+        log.readIndex(readTimeout);
     }
 
     /**
  * Rejects local reads on a node that has applied nothing yet, because an empty list would wrongly suggest that no objects exist.
  */
     @Override
-    void requireState() {
+    void requireInitialized() {
         if (!revision().isAfter(Revision.ZERO)) {
             throw new StoreException(
                     Reason.UNAVAILABLE,

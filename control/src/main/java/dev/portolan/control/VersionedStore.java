@@ -1,11 +1,11 @@
 package dev.portolan.control;
 
-import dev.portolan.control.state.Command;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Result;
-import dev.portolan.control.watch.LocalCopy;
+import dev.portolan.control.state.StoreResult;
+import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -23,91 +23,91 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The base of stores that serve reads and watches from a {@link LocalCopy}. Subclasses define how commands reach the state machine and how reads become linearizable.
+ * The base of stores that serve reads and watches from a {@link LocalState}. Subclasses define how commands reach the state machine and how reads become linearizable.
  */
-abstract sealed class VersionedStore implements ResourceStore permits MemoryStore, ReplicatedStore {
-    private final LocalCopy copy;
-    private final Duration patience;
+abstract sealed class VersionedStore implements ResourceStore permits InMemoryStore, ReplicatedStore {
+    private final LocalState localState;
+    private final Duration readTimeout;
 
     /**
- * @param patience the time a read may wait for a revision that is not yet applied locally
+ * @param readTimeout the time a read may wait for a revision that is not yet applied locally
  */
-    VersionedStore(LocalCopy copy, Duration patience) {
-        this.copy = copy;
-        this.patience = patience;
+    VersionedStore(LocalState localState, Duration readTimeout) {
+        this.localState = localState;
+        this.readTimeout = readTimeout;
     }
 
     /**
  * Executes a command and returns once its effect is visible in the local state.
  */
-    abstract Result carryOut(Command command);
+    abstract StoreResult execute(StoreCommand command);
 
     /**
  * Waits until the local state includes every write acknowledged on any node before this call.
  */
-    abstract void confirm();
+    abstract void awaitReadIndex();
 
     /**
  * Checks that local reads can be served.
  * @throws StoreException if this node has not received any state yet
  */
-    abstract void requireState();
+    abstract void requireInitialized();
 
     @Override
     public final Revision revision() {
-        return copy.state().revision();
+        return localState.state().revision();
     }
 
     @Override
-    public final Optional<StoredObject> get(ResourceKey key, ReadLevel level) {
-        return at(level).get(key);
+    public final Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
+        return stateAt(level).get(key);
     }
 
     @Override
-    public final ResourceList list(ResourceType type, Namespace namespace, ReadLevel level) {
-        FederationState state = at(level);
+    public final ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
+        FederationState state = stateAt(level);
         return new ResourceList(state.revision(), state.list(type, namespace));
     }
 
     @Override
     public final ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
-        reach(revision);
-        return copy.listAt(type, namespace, revision);
+        awaitRevision(revision);
+        return localState.listAt(type, namespace, revision);
     }
 
     @Override
     public final List<ResourceType> types() {
-        return copy.state().types();
+        return localState.state().types();
     }
 
     @Override
     public final WriteOutcome write(List<Write> transaction) {
-        return switch (carryOut(new Command.Transact(transaction))) {
-            case Result.Wrote wrote -> wrote.outcome();
-            case Result other -> throw new IllegalStateException("unexpected transaction result: " + other);
+        return switch (execute(new StoreCommand.Transact(transaction))) {
+            case StoreResult.WriteResult writeResult -> writeResult.outcome();
+            case StoreResult other -> throw new IllegalStateException("unexpected transaction result: " + other);
         };
     }
 
     @Override
     public final Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
-        return copy.watch(types, namespace, from, listener);
+        return localState.watch(types, namespace, from, listener);
     }
 
     /**
  * Returns a state that is as fresh as the read level requires, waiting if necessary.
  */
-    final FederationState at(ReadLevel level) {
+    final FederationState stateAt(ReadConsistency level) {
         switch (level) {
-            case ReadLevel.Local local -> requireState();
-            case ReadLevel.Linearizable linearizable -> confirm();
-            case ReadLevel.NotOlderThan bound -> reach(bound.revision());
+            case ReadConsistency.Local local -> requireInitialized();
+            case ReadConsistency.Linearizable linearizable -> awaitReadIndex();
+            case ReadConsistency.NotOlderThan bound -> awaitRevision(bound.revision());
         }
-        return copy.state();
+        return localState.state();
     }
 
-    private void reach(Revision revision) {
-        if (!copy.awaitRevision(revision, patience)) {
+    private void awaitRevision(Revision revision) {
+        if (!localState.awaitRevision(revision, readTimeout)) {
             throw new StoreException(
                     Reason.UNAVAILABLE,
                     "timed out waiting for revision " + revision + ": this node is at " + revision());

@@ -3,20 +3,20 @@ package dev.portolan.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.log.MemoryCommandLog;
-import dev.portolan.control.log.ReplicatedState;
-import dev.portolan.control.state.Command;
+import dev.portolan.control.log.StateMachine;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Limits;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.RandomCommands;
-import dev.portolan.control.state.Request;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.Result;
+import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.state.SnapshotCodec;
-import dev.portolan.control.watch.LocalCopy;
+import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.LeaseBook.Lease;
+import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Namespace;
@@ -41,10 +41,10 @@ import java.util.Random;
 class ControlSimulationTest {
     private static final int NODES = 3;
     private static final int STEPS = 150;
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> LEASES = List.of("writer", "mover");
 
-    private final List<LocalCopy> copies = new ArrayList<>();
+    private final List<LocalState> localStates = new ArrayList<>();
     private final List<MemoryCommandLog> logs;
     private final List<String> clients = new ArrayList<>();
     private final Map<String, Long> sequences = new HashMap<>();
@@ -55,131 +55,131 @@ class ControlSimulationTest {
     private Instant now = Instant.EPOCH;
 
     ControlSimulationTest() {
-        List<ReplicatedState> replicas = new ArrayList<>();
+        List<StateMachine> replicas = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
-            LocalCopy copy = new LocalCopy(FederationState.empty());
-            copies.add(copy);
-            replicas.add(new Replica(copy, StateSnapshots.inline()));
+            LocalState localState = new LocalState(FederationState.empty());
+            localStates.add(localState);
+            replicas.add(new StateMachineReplica(localState, StateSnapshotStore.inline()));
         }
-        logs = MemoryCommandLog.group(replicas);
+        logs = MemoryCommandLog.createGroup(replicas);
     }
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void nothingIsSoldTwiceHeldTwiceToldTwiceOrLost(long seed) throws Exception {
+    void neverOvercommitsCapacitySharesLeasesOrLosesOrRepeatsEvents(long seed) throws Exception {
         Random random = new Random(seed);
-        begin(random);
+        initializeCluster(random);
         for (int i = 0; i < STEPS; i++) {
             now = now.plusMillis(random.nextInt(400));
             switch (random.nextInt(12)) {
-                case 0 -> disturb(random);
-                case 1 -> logs.getFirst().propose(sent.get(random.nextInt(sent.size())), PATIENCE);
-                case 2 -> watch(random);
-                case 3, 4 -> lease(random);
-                default -> decide(random);
+                case 0 -> injectFault(random);
+                case 1 -> logs.getFirst().propose(sent.get(random.nextInt(sent.size())), TIMEOUT);
+                case 2 -> startRandomWatch(random);
+                case 3, 4 -> acquireOrReleaseLease(random);
+                default -> proposeRandomCommand(random);
             }
-            takeIn(seed);
+            recordHistoryAndCheckCapacity(seed);
         }
-        logs.forEach(MemoryCommandLog::release);
+        logs.forEach(MemoryCommandLog::resume);
         for (SimulatedWatcher watcher : watchers) {
-            watcher.check(history);
+            watcher.assertMatchesHistory(history);
         }
-        byte[] expected = SnapshotCodec.encode(state());
-        assertThat(copies)
-                .extracting(copy -> SnapshotCodec.encode(copy.state()))
+        byte[] expected = SnapshotCodec.encode(referenceState());
+        assertThat(localStates)
+                .extracting(localState -> SnapshotCodec.encode(localState.state()))
                 .allSatisfy(bytes -> assertThat(bytes).isEqualTo(expected));
     }
 
-    private FederationState state() {
-        return copies.getFirst().state();
+    private FederationState referenceState() {
+        return localStates.getFirst().state();
     }
 
-    private void begin(Random random) {
-        Limits limits = new Limits(20 + random.nextInt(60), 1 << 20, 1 + random.nextInt(20), 2);
+    private void initializeCluster(Random random) {
+        RetentionLimits limits = new RetentionLimits(20 + random.nextInt(60), 1 << 20, 1 + random.nextInt(20), 2);
         clients.add("first");
-        propose(new Command.Configure(limits));
-        propose(new Command.ReportLevel("node", FeatureLevel.NEWEST));
-        propose(new Command.RaiseLevel(FeatureLevel.NEWEST, List.of("node")));
+        propose(new StoreCommand.Configure(limits));
+        propose(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST));
+        propose(new StoreCommand.RaiseLevel(FeatureLevel.NEWEST, List.of("node")));
         clients.clear();
-        clients.add(open());
-        clients.add(open());
+        clients.add(openSession());
+        clients.add(openSession());
     }
 
-    private String open() {
-        Request request = new Request(new RequestId("opening", 1), new Command.OpenClient("node"));
-        FederationState before = state();
-        Result opened = before.apply(request).result();
-        logs.getFirst().propose(CommandCodec.encode(request), PATIENCE);
-        return ((Result.Opened) opened).client();
+    private String openSession() {
+        CommandRequest request = new CommandRequest(new RequestId("opening", 1), new StoreCommand.OpenSession("node"));
+        FederationState before = referenceState();
+        StoreResult opened = before.apply(request).result();
+        logs.getFirst().propose(CommandCodec.encode(request), TIMEOUT);
+        return ((StoreResult.SessionOpened) opened).client();
     }
 
-    private void decide(Random random) {
-        FederationState seen = copies.get(random.nextInt(NODES)).state();
-        propose(RandomCommands.next(seen, random));
+    private void proposeRandomCommand(Random random) {
+        FederationState possiblyStale = localStates.get(random.nextInt(NODES)).state();
+        propose(RandomCommands.next(possiblyStale, random));
     }
 
-    private Result propose(Command command) {
+    private StoreResult propose(StoreCommand command) {
         String client = clients.get(sent.size() % clients.size());
         RequestId id = new RequestId(client, sequences.merge(client, 1L, Long::sum));
-        byte[] bytes = CommandCodec.encode(new Request(id, command));
+        byte[] bytes = CommandCodec.encode(new CommandRequest(id, command));
         sent.add(bytes);
-        logs.getFirst().propose(bytes, PATIENCE);
-        return state().resultOf(id).orElseThrow();
+        logs.getFirst().propose(bytes, TIMEOUT);
+        return referenceState().resultOf(id).orElseThrow();
     }
 
     /**
  * Acquires or releases a random lease, and checks that an unexpired lease never passes to another holder.
  */
-    private void lease(Random random) {
+    private void acquireOrReleaseLease(Random random) {
         String name = LEASES.get(random.nextInt(LEASES.size()));
         String holder = "holder-" + random.nextInt(3);
         if (random.nextInt(4) == 0) {
-            propose(new Command.ReleaseLease(name, holder));
+            propose(new StoreCommand.ReleaseLease(name, holder));
             leases.computeIfPresent(
-                    name, (same, held) -> held.holder().equals(holder) ? null : held);
+                    name, (leaseName, held) -> held.holder().equals(holder) ? null : held);
             return;
         }
         Duration ttl = Duration.ofMillis(200 + random.nextInt(2_000));
-        Result result = propose(new Command.AcquireLease(name, holder, ttl, now));
-        Lease inForce = ((Result.Leased) result).lease();
+        StoreResult result = propose(new StoreCommand.AcquireLease(name, holder, ttl, now));
+        Lease current = ((StoreResult.LeaseResult) result).lease();
         Lease before = leases.get(name);
         if (before != null && before.expires().isAfter(now)) {
-            assertThat(inForce.holder()).isEqualTo(before.holder());
-            assertThat(inForce.expires()).isAfterOrEqualTo(before.expires());
+            assertThat(current.holder()).isEqualTo(before.holder());
+            assertThat(current.expires()).isAfterOrEqualTo(before.expires());
         } else {
-            assertThat(inForce.holder()).isEqualTo(holder);
+            assertThat(current.holder()).isEqualTo(holder);
         }
-        if (inForce.holder().equals(holder)) {
-            assertThat(inForce.expires()).isAfterOrEqualTo(now.plus(ttl));
+        if (current.holder().equals(holder)) {
+            assertThat(current.expires()).isAfterOrEqualTo(now.plus(ttl));
         }
-        leases.put(name, inForce);
+        leases.put(name, current);
     }
 
-    private void watch(Random random) {
-        LocalCopy copy = copies.get(random.nextInt(NODES));
-        long floor = copy.state().floor().value();
-        long newest = copy.state().revision().value();
+    private void startRandomWatch(Random random) {
+        LocalState localState = localStates.get(random.nextInt(NODES));
+        long floor = localState.state().compactedRevision().value();
+        long newest = localState.state().revision().value();
         Revision from = new Revision(floor + random.nextInt((int) (newest - floor) + 1));
         List<ResourceType> types =
                 random.nextBoolean() ? List.of() : List.of(ResourceType.CONFIG_MAPS);
         Namespace namespace = random.nextInt(3) == 0 ? Namespace.of("n1") : Namespace.NONE;
-        watchers.add(new SimulatedWatcher(copy, types, namespace, from));
+        watchers.add(new SimulatedWatcher(localState, types, namespace, from));
     }
 
-    private void disturb(Random random) {
+    private void injectFault(Random random) {
         MemoryCommandLog follower = logs.get(1 + random.nextInt(NODES - 1));
         switch (random.nextInt(4)) {
-            case 0 -> follower.hold();
-            case 1 -> follower.release();
+            case 0 -> follower.pause();
+            case 1 -> follower.resume();
             case 2 -> follower.restoreFrom(logs.getFirst());
-            default -> logs.get(random.nextInt(NODES)).elect();
+            default -> logs.get(random.nextInt(NODES)).becomeLeader();
         }
     }
 
-    private void takeIn(long seed) {
-        Revision known = history.isEmpty() ? Revision.ZERO : history.getLast().revision();
-        List<WatchEvent> fresh = state().changesAfter(known).orElseThrow();
-        history.addAll(fresh);
+    private void recordHistoryAndCheckCapacity(long seed) {
+        Revision lastRecorded = history.isEmpty() ? Revision.ZERO : history.getLast().revision();
+        List<WatchEvent> newEvents = referenceState().changesAfter(lastRecorded).orElseThrow();
+        history.addAll(newEvents);
         for (String cluster : RandomCommands.CLUSTERS) {
             assertThat(reservedOn(new ClusterName(cluster)).cpu().value())
                     .as("seed %d: %s", seed, cluster)
@@ -188,7 +188,7 @@ class ControlSimulationTest {
     }
 
     private ResourceVector reservedOn(ClusterName cluster) {
-        return state().list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
+        return referenceState().list(ResourceType.PLACEMENTS, Namespace.NONE).stream()
                 .map(object -> Placement.read(object.content()).spec().reservedOn(cluster))
                 .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }

@@ -8,7 +8,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import java.util.Optional;
 
 final class QuotaStoreTest {
-    private final MemoryStore system = new MemoryStore();
+    private final InMemoryStore unlimitedStore = new InMemoryStore();
     private final QuotaStore store =
             new QuotaStore(
-                    system,
-                    () -> system.at(ReadLevel.LOCAL),
+                    unlimitedStore,
+                    () -> unlimitedStore.stateAt(ReadConsistency.LOCAL),
                     new Amount(2, 10_000),
                     new Amount(100, 15_000));
 
@@ -42,7 +42,7 @@ final class QuotaStoreTest {
     }
 
     @Test
-    void aFullStoreStillTakesSystemObjects() {
+    void aFullStoreStillAcceptsSystemObjects() {
         create("shop", "a", 8_000);
 
         assertThatThrownBy(() -> update(content(11_000)))
@@ -54,24 +54,24 @@ final class QuotaStoreTest {
 
     @Test
     void deletionAndShrinkingWorkAboveTheLimit() {
-        Document kept =
+        Document withFinalizers =
                 content(30_000)
                         .edit(root ->
                                 root.withObject("/metadata")
                                         .putArray("finalizers")
                                         .add("a")
                                         .add("b"));
-        system.write(Write.create(key("shop", "a"), kept));
-        Document marked =
-                kept.edit(root ->
+        unlimitedStore.write(Write.create(key("shop", "a"), withFinalizers));
+        Document terminating =
+                withFinalizers.edit(root ->
                         root.withObject("/metadata")
                                 .put("deletionTimestamp", "2026-01-01T00:00:00Z"));
 
-        update(marked);
-        assertThatThrownBy(() -> update(marked.edit(root -> root.put("more", 1))))
+        update(terminating);
+        assertThatThrownBy(() -> update(terminating.edit(root -> root.put("more", 1))))
                 .hasMessageContaining("exceeded quota");
         update(
-                marked.edit(root ->
+                terminating.edit(root ->
                         root.withObject("/metadata")
                                 .put("managedFields", "x".repeat(200))
                                 .putArray("finalizers")
@@ -92,14 +92,14 @@ final class QuotaStoreTest {
                         key("shop", "a"),
                         Revision.ZERO,
                         new Term(1));
-        system.write(Write.create(key("shop", "a"), content(12_000)));
+        unlimitedStore.write(Write.create(key("shop", "a"), content(12_000)));
         assertThat(committer.commit(commit)).isEqualTo(committed);
 
-        system.write(Write.create(key("shop", "b"), content(12_000)));
+        unlimitedStore.write(Write.create(key("shop", "b"), content(12_000)));
         assertThatThrownBy(() -> committer.commit(commit))
                 .hasMessageContaining("twice its storage limit");
 
-        system.write(Write.create(placement, content(0)));
+        unlimitedStore.write(Write.create(placement, content(0)));
         assertThat(committer.commit(commit)).isEqualTo(committed);
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupException;
 import dev.portolan.control.backup.BackupFile;
-import dev.portolan.control.backup.BackupLabel;
+import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.peer.TestAuthority;
+import dev.portolan.control.peer.TestPeerAuthority;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.SnapshotCodec;
 import dev.portolan.model.control.NodeAddress;
@@ -16,7 +16,7 @@ import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -47,35 +47,35 @@ import java.util.stream.Stream;
  */
 @Timeout(120)
 class RestoredClusterIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final NodeAddress SELF =
             new NodeAddress(new NodeName("node-1"), "127.0.0.1", 7443);
     private static final int OBJECTS = 20;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void beginsWithTheBackupAndGivesOutNothingTwice() throws IOException {
-        Path file = folder.resolve("backup");
+    void restoresBackupWithoutReusingRevisionsOrTerms() throws IOException {
+        Path file = directory.resolve("backup");
         StoredObject old;
         Term term;
-        try (ControlNode node = start(folder.resolve("old"))) {
-            fill(node);
-            BackupFile.write(file, node.backups()::write);
+        try (ControlNode node = start(directory.resolve("old"))) {
+            createObjects(node);
+            BackupFile.write(file, node.backupSource()::write);
             // This write is not in the backup, but clients may have seen its revision.
-            node.store().write(List.of(Write.create(key("late"), number(1))));
-            old = node.store().get(key("c0"), ReadLevel.LINEARIZABLE).orElseThrow();
-            term = node.leadership().leading().orElseThrow();
+            node.store().write(List.of(Write.create(key("late"), configMapWith(1))));
+            old = node.store().get(key("c0"), ReadConsistency.LINEARIZABLE).orElseThrow();
+            term = node.leadership().leaderTerm().orElseThrow();
         }
-        restore(file, folder.resolve("new"));
+        restore(file, directory.resolve("new"));
 
-        try (ControlNode node = start(folder.resolve("new"))) {
+        try (ControlNode node = start(directory.resolve("new"))) {
             assertThat(node.store().revision()).isEqualTo(new Revision(OBJECTS + (1 << 20)));
-            assertThat(node.leadership().leading().orElseThrow()).isGreaterThan(term);
-            assertThat(node.store().get(key("late"), ReadLevel.LINEARIZABLE)).isEmpty();
-            assertThat(node.store().get(key("c0"), ReadLevel.LINEARIZABLE))
-                    .hasValueSatisfying(now -> assertThat(now.content()).isEqualTo(old.content()));
-            assertThat(node.store().write(Write.update(old.key(), number(7), old.revision())))
+            assertThat(node.leadership().leaderTerm().orElseThrow()).isGreaterThan(term);
+            assertThat(node.store().get(key("late"), ReadConsistency.LINEARIZABLE)).isEmpty();
+            assertThat(node.store().get(key("c0"), ReadConsistency.LINEARIZABLE))
+                    .hasValueSatisfying(restored -> assertThat(restored.content()).isEqualTo(old.content()));
+            assertThat(node.store().write(Write.update(old.key(), configMapWith(7), old.revision())))
                     .isInstanceOf(WriteOutcome.Conflict.class);
             assertThatThrownBy(() ->
                             node.store()
@@ -86,143 +86,143 @@ class RestoredClusterIT {
                     .isInstanceOfSatisfying(
                             StoreException.class,
                             e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.EXPIRED));
-            node.store().write(List.of(Write.create(key("new"), number(1))));
+            node.store().write(List.of(Write.create(key("new"), configMapWith(1))));
         }
-        try (ControlNode again = start(folder.resolve("new"))) {
-            assertThat(again.store().get(key("new"), ReadLevel.LINEARIZABLE)).isPresent();
-            assertThat(again.state().size()).isEqualTo(OBJECTS + 1);
+        try (ControlNode restarted = start(directory.resolve("new"))) {
+            assertThat(restarted.store().get(key("new"), ReadConsistency.LINEARIZABLE)).isPresent();
+            assertThat(restarted.state().size()).isEqualTo(OBJECTS + 1);
         }
     }
 
     @Test
-    void makesABackupOfWhatAStoppedNodeHas() {
+    void createsBackupFromStoppedNode() {
         byte[] state;
-        try (ControlNode node = start(folder.resolve("old"))) {
-            fill(node);
-            assertThatThrownBy(() -> StoppedNode.read(folder.resolve("old")))
+        try (ControlNode node = start(directory.resolve("old"))) {
+            createObjects(node);
+            assertThatThrownBy(() -> OfflineBackup.read(directory.resolve("old")))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("in use by another portoland");
             state = SnapshotCodec.encode(node.state());
         }
-        StoppedNode.Left left = StoppedNode.read(folder.resolve("old"));
+        OfflineBackup.Recovered recovered = OfflineBackup.read(directory.resolve("old"));
 
-        assertThat(SnapshotCodec.encode(left.backup().state())).isEqualTo(state);
-        assertThat(left.backup().label().cluster()).isEqualTo("local");
-        assertThat(left.backup().label().complete()).isFalse();
-        assertThat(left.damage()).isEmpty();
-        try (ControlNode again = start(folder.resolve("old"))) {
-            assertThat(again.state().size()).isEqualTo(OBJECTS);
+        assertThat(SnapshotCodec.encode(recovered.backup().state())).isEqualTo(state);
+        assertThat(recovered.backup().metadata().cluster()).isEqualTo("local");
+        assertThat(recovered.backup().metadata().complete()).isFalse();
+        assertThat(recovered.damage()).isEmpty();
+        try (ControlNode restarted = start(directory.resolve("old"))) {
+            assertThat(restarted.state().size()).isEqualTo(OBJECTS);
         }
     }
 
     @Test
-    void goesByTheNewestSnapshotAndTheEntriesBehindIt() {
-        try (ControlNode node = start(folder.resolve("old"))) {
-            fill(node);
+    void offlineBackupReplaysLogAfterNewestSnapshot() {
+        try (ControlNode node = start(directory.resolve("old"))) {
+            createObjects(node);
             node.compact();
             Awaitility.await()
-                    .atMost(PATIENCE)
-                    .until(() -> folder.resolve("old/snapshots").toFile().list().length > 0);
-            node.store().write(List.of(Write.create(key("behind"), number(1))));
+                    .atMost(TIMEOUT)
+                    .until(() -> directory.resolve("old/snapshots").toFile().list().length > 0);
+            node.store().write(List.of(Write.create(key("behind"), configMapWith(1))));
         }
-        FederationState state = StoppedNode.read(folder.resolve("old")).backup().state();
+        FederationState state = OfflineBackup.read(directory.resolve("old")).backup().state();
 
         assertThat(state.size()).isEqualTo(OBJECTS + 1);
         assertThat(state.get(key("behind"))).isPresent();
     }
 
     @Test
-    void readsADamagedLogUpToTheDamageAndSaysWhereThatIs() throws IOException {
-        try (ControlNode node = start(folder.resolve("old"))) {
-            fill(node);
+    void offlineBackupStopsAtCorruptEntryAndReportsIt() throws IOException {
+        try (ControlNode node = start(directory.resolve("old"))) {
+            createObjects(node);
         }
-        Path log = folder.resolve("old/journal/1.log");
+        Path log = directory.resolve("old/journal/1.log");
         byte[] bytes = Files.readAllBytes(log);
-        byte[] wanted = "\"n\":\"12\"".getBytes(StandardCharsets.UTF_8);
-        bytes[indexOf(bytes, wanted)] ^= 1;
+        byte[] pattern = "\"n\":\"12\"".getBytes(StandardCharsets.UTF_8);
+        bytes[indexOf(bytes, pattern)] ^= 1;
         Files.write(log, bytes);
-        assertThatThrownBy(() -> start(folder.resolve("old")))
+        assertThatThrownBy(() -> start(directory.resolve("old")))
                 .hasMessageContaining("restore the newest backup");
-        StoppedNode.Left left = StoppedNode.read(folder.resolve("old"));
+        OfflineBackup.Recovered recovered = OfflineBackup.read(directory.resolve("old"));
 
-        assertThat(left.backup().state().size()).isEqualTo(12);
-        assertThat(left.damage())
-                .hasValueSatisfying(words ->
-                        assertThat(words).contains("ends at entry ", "has a wrong checksum"));
+        assertThat(recovered.backup().state().size()).isEqualTo(12);
+        assertThat(recovered.damage())
+                .hasValueSatisfying(description ->
+                        assertThat(description).contains("ends at entry ", "has a wrong checksum"));
     }
 
     @Test
-    void knowsNoMoreToBeConfirmedThanAMajorityHas() {
-        LocalCluster cluster = threeNodes();
+    void inferredCommitIndexNeverExceedsMajorityIndex() {
+        LocalControlCluster cluster = startThreeNodes();
         for (int i = 0; i < 40; i++) {
             ControlNode writer = cluster.nodes().get(i % cluster.nodes().size());
-            writer.store().write(List.of(Write.create(key("c" + i), number(i))));
-            StoredObject seen =
-                    writer.store().get(key("c" + i), ReadLevel.LINEARIZABLE).orElseThrow();
-            writer.store().write(Write.update(seen.key(), number(i + 1), seen.revision()));
+            writer.store().write(List.of(Write.create(key("c" + i), configMapWith(i))));
+            StoredObject stored =
+                    writer.store().get(key("c" + i), ReadConsistency.LINEARIZABLE).orElseThrow();
+            writer.store().write(Write.update(stored.key(), configMapWith(i + 1), stored.revision()));
             if (i == 20) {
                 cluster.stop(cluster.leader().orElseThrow().options().nodeId());
             }
         }
         cluster.close();
-        List<BackupLabel> labels =
+        List<BackupMetadata> backups =
                 Stream.of("node-1", "node-2", "node-3")
-                        .map(name -> StoppedNode.read(folder.resolve("three").resolve(name)))
-                        .map(left -> left.backup().label())
-                        .sorted(Comparator.comparing(BackupLabel::index))
+                        .map(name -> OfflineBackup.read(directory.resolve("three").resolve(name)))
+                        .map(recovered -> recovered.backup().metadata())
+                        .sorted(Comparator.comparing(BackupMetadata::index))
                         .toList();
 
-        LogIndex majority = labels.get(1).index();
-        assertThat(labels)
-                .allSatisfy(label -> assertThat(label.confirmed()).isLessThanOrEqualTo(majority));
-        assertThat(labels.getLast().unconfirmed()).as("entries not known to be committed").isBetween(1L, 3L);
-        assertThat(labels.getFirst().objects()).as("objects on the node that was stopped early").isLessThan(40);
-        assertThat(labels.getLast().objects()).isEqualTo(40);
+        LogIndex majority = backups.get(1).index();
+        assertThat(backups)
+                .allSatisfy(metadata -> assertThat(metadata.committedIndex()).isLessThanOrEqualTo(majority));
+        assertThat(backups.getLast().possiblyUncommittedEntries()).as("entries not known to be committed").isBetween(1L, 3L);
+        assertThat(backups.getFirst().objectCount()).as("objects on the node that was stopped early").isLessThan(40);
+        assertThat(backups.getLast().objectCount()).isEqualTo(40);
     }
 
     @Test
-    void refusesADirectoryThatHoldsSomething() throws IOException {
-        Path file = folder.resolve("backup");
-        try (ControlNode node = start(folder.resolve("old"))) {
-            fill(node);
-            BackupFile.write(file, node.backups()::write);
+    void refusesToRestoreIntoNonEmptyDirectory() throws IOException {
+        Path file = directory.resolve("backup");
+        try (ControlNode node = start(directory.resolve("old"))) {
+            createObjects(node);
+            BackupFile.write(file, node.backupSource()::write);
         }
-        Files.createDirectories(folder.resolve("empty"));
-        Files.createDirectories(folder.resolve("new.unfinished/left/by/a/crash"));
-        restore(file, folder.resolve("empty"));
-        restore(file, folder.resolve("new"));
+        Files.createDirectories(directory.resolve("empty"));
+        Files.createDirectories(directory.resolve("new.unfinished/left/by/a/crash"));
+        restore(file, directory.resolve("empty"));
+        restore(file, directory.resolve("new"));
 
-        assertThatThrownBy(() -> restore(file, folder.resolve("old")))
+        assertThatThrownBy(() -> restore(file, directory.resolve("old")))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("old is not empty")
                 .hasMessageContaining("move this directory away");
-        assertThatThrownBy(() -> StoppedNode.read(folder.resolve("none")))
+        assertThatThrownBy(() -> OfflineBackup.read(directory.resolve("none")))
                 .hasMessageContaining("has no journal of a control node in it");
-        assertThat(folder.resolve("none")).doesNotExist();
-        assertThat(folder.resolve("new.unfinished")).doesNotExist();
+        assertThat(directory.resolve("none")).doesNotExist();
+        assertThat(directory.resolve("new.unfinished")).doesNotExist();
     }
 
-    private LocalCluster threeNodes() {
-        TestAuthority authority = new TestAuthority("CN=restored");
-        LocalCluster cluster =
-                LocalCluster.start(
+    private LocalControlCluster startThreeNodes() {
+        TestPeerAuthority authority = new TestPeerAuthority("CN=restored");
+        LocalControlCluster cluster =
+                LocalControlCluster.start(
                         3,
-                        folder.resolve("three"),
+                        directory.resolve("three"),
                         InstantSource.system(),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
+                        (message, cause) -> {
+                            throw new AssertionError(message, cause);
                         },
                         options ->
                                 options.withCredentials(
-                                        authority.of(options.cluster(), options.nodeId().value())));
-        cluster.awaitReady(PATIENCE);
-        Awaitility.await().atMost(PATIENCE).until(() -> cluster.leader().isPresent());
+                                        authority.sourceFor(options.cluster(), options.nodeId().value())));
+        cluster.awaitReady(TIMEOUT);
+        Awaitility.await().atMost(TIMEOUT).until(() -> cluster.leader().isPresent());
         return cluster;
     }
 
-    private static int indexOf(byte[] bytes, byte[] wanted) {
-        for (int i = 0; i < bytes.length - wanted.length; i++) {
-            if (Arrays.equals(bytes, i, i + wanted.length, wanted, 0, wanted.length)) {
+    private static int indexOf(byte[] bytes, byte[] pattern) {
+        for (int i = 0; i < bytes.length - pattern.length; i++) {
+            if (Arrays.equals(bytes, i, i + pattern.length, pattern, 0, pattern.length)) {
                 return i;
             }
         }
@@ -231,12 +231,12 @@ class RestoredClusterIT {
 
     private static void restore(Path file, Path directory) {
         Backup backup = BackupFile.read(file);
-        FirstNode.restore(backup, Duration.ZERO, directory, SELF, new Random(1));
+        BackupRestorer.restore(backup, Duration.ZERO, directory, SELF, new Random(1));
     }
 
-    private static void fill(ControlNode node) {
+    private static void createObjects(ControlNode node) {
         for (int i = 0; i < OBJECTS; i++) {
-            node.store().write(List.of(Write.create(key("c" + i), number(i))));
+            node.store().write(List.of(Write.create(key("c" + i), configMapWith(i))));
         }
     }
 
@@ -249,15 +249,15 @@ class RestoredClusterIT {
                                 List.of(SELF),
                                 directory,
                                 InstantSource.system()),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
+                        (message, cause) -> {
+                            throw new AssertionError(message, cause);
                         });
-        node.awaitReady(PATIENCE);
-        Awaitility.await().atMost(PATIENCE).until(() -> node.leadership().leading().isPresent());
+        node.awaitReady(TIMEOUT);
+        Awaitility.await().atMost(TIMEOUT).until(() -> node.leadership().leaderTerm().isPresent());
         return node;
     }
 
-    private static Document number(int number) {
+    private static Document configMapWith(int number) {
         return Document.parse("{\"data\": {\"n\": \"" + number + "\"}}");
     }
 

@@ -2,7 +2,7 @@ package dev.portolan.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.watch.LocalCopy;
+import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
@@ -28,18 +28,18 @@ final class SimulatedWatcher implements WatchListener {
     private final Subscription subscription;
     private final CompletableFuture<StoreException> closed = new CompletableFuture<>();
     // guarded by this
-    private final List<WatchEvent> told = new ArrayList<>();
+    private final List<WatchEvent> received = new ArrayList<>();
 
-    SimulatedWatcher(LocalCopy copy, List<ResourceType> types, Namespace namespace, Revision from) {
+    SimulatedWatcher(LocalState localState, List<ResourceType> types, Namespace namespace, Revision from) {
         this.types = types;
         this.namespace = namespace;
         this.from = from;
-        this.subscription = copy.watch(types, namespace, from, this);
+        this.subscription = localState.watch(types, namespace, from, this);
     }
 
     @Override
     public synchronized void onEvents(List<WatchEvent> events) {
-        told.addAll(events);
+        received.addAll(events);
         notifyAll();
     }
 
@@ -52,22 +52,22 @@ final class SimulatedWatcher implements WatchListener {
     /**
  * Asserts that every matching event after the start revision arrived exactly once and in order. Only an expired watch may stop early.
  */
-    void check(List<WatchEvent> history) throws InterruptedException {
+    void assertMatchesHistory(List<WatchEvent> history) throws InterruptedException {
         List<WatchEvent> expected = history.stream().filter(this::matches).toList();
-        List<WatchEvent> seen = await(expected.size());
+        List<WatchEvent> actual = await(expected.size());
         subscription.close();
-        Optional<StoreException> end = Optional.ofNullable(closed.getNow(null));
-        assertThat(seen).isEqualTo(expected.subList(0, Math.min(seen.size(), expected.size())));
-        assertThat(seen.size() == expected.size() || end.isPresent()).isTrue();
-        end.ifPresent(reason -> assertThat(reason.reason()).isEqualTo(Reason.EXPIRED));
+        Optional<StoreException> closeReason = Optional.ofNullable(closed.getNow(null));
+        assertThat(actual).isEqualTo(expected.subList(0, Math.min(actual.size(), expected.size())));
+        assertThat(actual.size() == expected.size() || closeReason.isPresent()).isTrue();
+        closeReason.ifPresent(reason -> assertThat(reason.reason()).isEqualTo(Reason.EXPIRED));
     }
 
     private synchronized List<WatchEvent> await(int count) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (told.size() < count && !closed.isDone() && System.nanoTime() < end) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (received.size() < count && !closed.isDone() && System.nanoTime() < deadlineNanos) {
             TimeUnit.MILLISECONDS.timedWait(this, 100);
         }
-        return List.copyOf(told);
+        return List.copyOf(received);
     }
 
     private boolean matches(WatchEvent event) {

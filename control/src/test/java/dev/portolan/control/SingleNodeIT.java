@@ -3,11 +3,11 @@ package dev.portolan.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.state.Limits;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -34,32 +34,32 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * Runs the store contract against a single node with its log on disk, and tests restarts.
  */
-class SingleNodeIT extends StoreContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+class SingleNodeIT extends ResourceStoreContract {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final InstantSource CLOCK =
             InstantSource.fixed(Instant.parse("2026-03-01T12:00:00Z"));
 
     @TempDir Path directory;
 
-    private final List<String> fatal = new CopyOnWriteArrayList<>();
-    private LocalCluster cluster;
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private LocalControlCluster cluster;
 
     @BeforeEach
     void start() {
         cluster =
-                LocalCluster.start(
+                LocalControlCluster.start(
                         1,
                         directory,
                         CLOCK,
-                        (what, cause) -> fatal.add(what + ": " + cause),
-                        options -> options.withLimits(Limits.INITIAL.withHistoryChanges(HISTORY)));
-        cluster.awaitReady(PATIENCE);
+                        (message, cause) -> fatalErrors.add(message + ": " + cause),
+                        options -> options.withLimits(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
+        cluster.awaitReady(TIMEOUT);
     }
 
     @AfterEach
     void stop() {
         cluster.close();
-        assertThat(fatal).isEmpty();
+        assertThat(fatalErrors).isEmpty();
     }
 
     @Override
@@ -68,14 +68,14 @@ class SingleNodeIT extends StoreContract {
     }
 
     @Test
-    void keepsEverythingThroughARestart() {
-        StoredObject kept =
-                ((WriteOutcome.Written) store().write(Write.create(configMap("kept"), value("1"))))
-                        .only();
-        StoredObject gone =
-                ((WriteOutcome.Written) store().write(Write.create(configMap("gone"), value("1"))))
-                        .only();
-        store().write(Write.delete(gone.key(), gone.revision()));
+    void keepsStateAcrossRestart() {
+        StoredObject retained =
+                ((WriteOutcome.Written) store().write(Write.create(configMapKey("kept"), configMapWith("1"))))
+                        .singleObject();
+        StoredObject deleted =
+                ((WriteOutcome.Written) store().write(Write.create(configMapKey("gone"), configMapWith("1"))))
+                        .singleObject();
+        store().write(Write.delete(deleted.key(), deleted.revision()));
         var lease = node().leases().acquire("writer", "me", Duration.ofMinutes(1), CLOCK.instant());
         Revision revision = store().revision();
         Optional<Term> term = awaitLeading();
@@ -83,29 +83,29 @@ class SingleNodeIT extends StoreContract {
         restart();
 
         assertThat(store().revision()).isEqualTo(revision);
-        assertThat(store().get(kept.key(), ReadLevel.LINEARIZABLE)).contains(kept);
-        assertThat(store().get(gone.key(), ReadLevel.LINEARIZABLE)).isEmpty();
+        assertThat(store().get(retained.key(), ReadConsistency.LINEARIZABLE)).contains(retained);
+        assertThat(store().get(deleted.key(), ReadConsistency.LINEARIZABLE)).isEmpty();
         assertThat(node().leases().find("writer")).contains(lease);
         assertThat(awaitLeading().orElseThrow()).isGreaterThan(term.orElseThrow());
-        RecordingListener listener = new RecordingListener();
-        store().watch(List.of(), Namespace.NONE, kept.revision(), listener);
+        RecordingWatchListener listener = new RecordingWatchListener();
+        store().watch(List.of(), Namespace.NONE, retained.revision(), listener);
         assertThat(listener.await(2)).hasSize(2);
     }
 
     @Test
-    void forcesTheJournalBeforeEveryAcknowledgement() {
+    void syncsJournalBeforeEveryAcknowledgement() {
         for (int i = 0; i < 20; i++) {
-            long before = node().forced();
-            store().write(Write.create(configMap("forced-" + i), value("1")));
+            long before = node().fsyncCount();
+            store().write(Write.create(configMapKey("forced-" + i), configMapWith("1")));
 
-            assertThat(node().forced()).isGreaterThan(before);
+            assertThat(node().fsyncCount()).isGreaterThan(before);
         }
     }
 
     @Test
-    void answersEveryOneOfManyWritersAtOnce() throws Exception {
+    void acknowledgesAllConcurrentWriters() throws Exception {
         ResourceStore store = store();
-        List<StoreException> unanswered = new CopyOnWriteArrayList<>();
+        List<StoreException> failures = new CopyOnWriteArrayList<>();
         List<Thread> writers = new ArrayList<>();
         for (int w = 0; w < 64; w++) {
             String writer = "many-" + w + "-";
@@ -115,10 +115,10 @@ class SingleNodeIT extends StoreContract {
                                 try {
                                     for (int i = 0; i < 300; i++) {
                                         store.write(
-                                                Write.create(configMap(writer + i), value("1")));
+                                                Write.create(configMapKey(writer + i), configMapWith("1")));
                                     }
                                 } catch (StoreException e) {
-                                    unanswered.add(e);
+                                    failures.add(e);
                                 }
                             }));
         }
@@ -126,7 +126,7 @@ class SingleNodeIT extends StoreContract {
             assertThat(writer.join(Duration.ofSeconds(60))).isTrue();
         }
 
-        assertThat(unanswered).isEmpty();
+        assertThat(failures).isEmpty();
     }
 
     @Test
@@ -134,7 +134,7 @@ class SingleNodeIT extends StoreContract {
         assertThatThrownBy(() ->
                         store().write(
                                         Write.create(
-                                                configMap("large"), value("x".repeat(2_000_000)))))
+                                                configMapKey("large"), configMapWith("x".repeat(2_000_000)))))
                 .isInstanceOfSatisfying(
                         StoreException.class,
                         e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.TOO_LARGE));
@@ -149,19 +149,19 @@ class SingleNodeIT extends StoreContract {
 
     @Test
     void countsRepeatedEvents() {
-        StoredObject about =
-                ((WriteOutcome.Written) store().write(Write.create(configMap("told"), value("1"))))
-                        .only();
+        StoredObject involvedObject =
+                ((WriteOutcome.Written) store().write(Write.create(configMapKey("told"), configMapWith("1"))))
+                        .singleObject();
         for (int i = 0; i < 3; i++) {
             node().events()
-                    .record(about, EventSink.Severity.Warning, "Lost", "the cluster is gone");
+                    .record(involvedObject, EventSink.Severity.Warning, "Lost", "the cluster is gone");
         }
 
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     var events =
-                            store().list(ResourceType.EVENTS, Namespace.of("shop"), ReadLevel.LOCAL)
+                            store().list(ResourceType.EVENTS, Namespace.of("shop"), ReadConsistency.LOCAL)
                                     .items();
                     assertThat(events).hasSize(1);
                     assertThat(events.getFirst().content().at("count").asInt()).isEqualTo(3);
@@ -175,14 +175,14 @@ class SingleNodeIT extends StoreContract {
     }
 
     private Optional<Term> awaitLeading() {
-        Awaitility.await().atMost(PATIENCE).until(() -> node().leadership().leading().isPresent());
-        return node().leadership().leading();
+        Awaitility.await().atMost(TIMEOUT).until(() -> node().leadership().leaderTerm().isPresent());
+        return node().leadership().leaderTerm();
     }
 
     private void restart() {
         var id = node().options().nodeId();
         cluster.stop(id);
         cluster.start(id);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
     }
 }

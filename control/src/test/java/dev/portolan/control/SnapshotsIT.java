@@ -3,12 +3,12 @@ package dev.portolan.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.peer.TestAuthority;
+import dev.portolan.control.peer.TestPeerAuthority;
 import dev.portolan.control.state.SnapshotCodec;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -34,77 +34,77 @@ import java.util.stream.Stream;
  * Tests snapshots and log compaction on real nodes.
  */
 class SnapshotsIT {
-    private static final TestAuthority AUTHORITY = new TestAuthority("CN=snapshots");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=snapshots");
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int KEYS = 4;
     private static final int WRITES = 64;
     private static final String MEGABYTE = "x".repeat(1 << 20);
-    private static final NodeName ONE = new NodeName("node-1");
-    private static final NodeName THREE = new NodeName("node-3");
+    private static final NodeName NODE_1 = new NodeName("node-1");
+    private static final NodeName NODE_3 = new NodeName("node-3");
 
-    @TempDir private Path folder;
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+    @TempDir private Path directory;
+    private final List<Throwable> fatalErrors = new CopyOnWriteArrayList<>();
 
     @Test
-    void aNodeStartsFromItsSnapshotAndRefusesADamagedOne() throws IOException {
-        try (LocalCluster cluster = start(1)) {
-            cluster.awaitReady(PATIENCE);
+    void restartsFromSnapshotAndRefusesDamagedOne() throws IOException {
+        try (LocalControlCluster cluster = start(1)) {
+            cluster.awaitReady(TIMEOUT);
             ControlNode node = cluster.nodes().getFirst();
             write(node);
             compact(node);
             byte[] before = SnapshotCodec.encode(node.state());
-            cluster.stop(ONE);
-            ControlNode again = cluster.start(ONE);
-            again.awaitReady(PATIENCE);
+            cluster.stop(NODE_1);
+            ControlNode restarted = cluster.start(NODE_1);
+            restarted.awaitReady(TIMEOUT);
 
-            assertThat(again.state().limits()).isEqualTo(node.state().limits());
-            assertThat(again.store().get(key(1), ReadLevel.LINEARIZABLE)).isPresent();
-            assertThat(again.state().size()).isEqualTo(KEYS);
-            assertThat(SnapshotCodec.decode(before).revision()).isEqualTo(again.state().revision());
-            assertThat(fatal).isEmpty();
+            assertThat(restarted.state().limits()).isEqualTo(node.state().limits());
+            assertThat(restarted.store().get(key(1), ReadConsistency.LINEARIZABLE)).isPresent();
+            assertThat(restarted.state().size()).isEqualTo(KEYS);
+            assertThat(SnapshotCodec.decode(before).revision()).isEqualTo(restarted.state().revision());
+            assertThat(fatalErrors).isEmpty();
 
-            cluster.stop(ONE);
-            flipABit(snapshots(ONE).getLast());
-            assertThatThrownBy(() -> cluster.start(ONE))
+            cluster.stop(NODE_1);
+            flipABit(snapshotFiles(NODE_1).getLast());
+            assertThatThrownBy(() -> cluster.start(NODE_1))
                     .hasMessageContaining("is damaged in chunk 2 of")
                     .hasMessageContaining("remove this node from the control cluster");
         }
     }
 
     @Test
-    void aFollowerThatLagsFetchesTheFileOfTheLeader() {
-        try (LocalCluster cluster = start(3)) {
-            cluster.awaitReady(PATIENCE);
-            cluster.stop(THREE);
+    void laggingFollowerFetchesSnapshotFile() {
+        try (LocalControlCluster cluster = start(3)) {
+            cluster.awaitReady(TIMEOUT);
+            cluster.stop(NODE_3);
             write(cluster.nodes().getFirst());
             cluster.nodes().forEach(this::compact);
-            ControlNode late = cluster.start(THREE);
-            late.awaitReady(PATIENCE);
+            ControlNode lagging = cluster.start(NODE_3);
+            lagging.awaitReady(TIMEOUT);
 
-            assertThat(snapshots(THREE)).isNotEmpty();
-            assertThat(late.state().size()).isEqualTo(KEYS);
+            assertThat(snapshotFiles(NODE_3)).isNotEmpty();
+            assertThat(lagging.state().size()).isEqualTo(KEYS);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(cluster.nodes())
                                     .extracting(node -> SnapshotCodec.encode(node.state()))
                                     .allSatisfy(bytes ->
                                             assertThat(bytes)
                                                     .isEqualTo(
-                                                            SnapshotCodec.encode(late.state()))));
-            assertThat(fatal).isEmpty();
+                                                            SnapshotCodec.encode(lagging.state()))));
+            assertThat(fatalErrors).isEmpty();
         }
     }
 
-    private LocalCluster start(int size) {
-        return LocalCluster.start(
+    private LocalControlCluster start(int size) {
+        return LocalControlCluster.start(
                 size,
-                folder,
+                directory,
                 InstantSource.system(),
-                (what, cause) -> fatal.add(cause),
+                (message, cause) -> fatalErrors.add(cause),
                 options ->
                         options.withCredentials(
-                                AUTHORITY.of(options.cluster(), options.nodeId().value())));
+                                AUTHORITY.sourceFor(options.cluster(), options.nodeId().value())));
     }
 
     private static void write(ControlNode node) {
@@ -115,7 +115,7 @@ class SnapshotsIT {
                             ? Write.create(key(i), content)
                             : new Write.Update(key(i % KEYS), content, Optional.empty());
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .ignoreException(StoreException.class)
                     .until(() -> node.store().write(write) != null);
         }
@@ -125,34 +125,34 @@ class SnapshotsIT {
  * Compacts until the first journal file is deleted, which takes two snapshots that cover it.
  */
     private void compact(ControlNode node) {
-        Path first = journal(node.options().nodeId()).getFirst();
+        Path first = journalFiles(node.options().nodeId()).getFirst();
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
-                    node.store().write(new Write.Update(key(0), small(), Optional.empty()));
+                    node.store().write(new Write.Update(key(0), smallUniqueDocument(), Optional.empty()));
                     node.compact();
                     return !Files.exists(first);
                 });
-        assertThat(snapshots(node.options().nodeId())).isNotEmpty();
+        assertThat(snapshotFiles(node.options().nodeId())).isNotEmpty();
     }
 
-    private static Document small() {
+    private static Document smallUniqueDocument() {
         return Document.parse("{\"data\": {\"at\": \"" + System.nanoTime() + "\"}}");
     }
 
-    private List<Path> journal(NodeName id) {
+    private List<Path> journalFiles(NodeName id) {
         return files(id, "journal").stream()
                 .filter(file -> file.toString().endsWith(".log"))
                 .toList();
     }
 
-    private List<Path> snapshots(NodeName id) {
+    private List<Path> snapshotFiles(NodeName id) {
         return files(id, "snapshots");
     }
 
     private List<Path> files(NodeName id, String name) {
-        try (Stream<Path> files = Files.list(folder.resolve(id.value()).resolve(name))) {
+        try (Stream<Path> files = Files.list(directory.resolve(id.value()).resolve(name))) {
             return files.sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -2,12 +2,12 @@ package dev.portolan.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.peer.TestAuthority;
-import dev.portolan.control.state.Limits;
+import dev.portolan.control.peer.TestPeerAuthority;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.SnapshotCodec;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
@@ -37,34 +37,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Runs the store contract against a follower of a three-node cluster, and tests leader failover.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ThreeNodesIT extends StoreContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+class ThreeNodesIT extends ResourceStoreContract {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final TestAuthority AUTHORITY = new TestAuthority("CN=three nodes");
+    private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=three nodes");
 
-    private final List<String> fatal = new CopyOnWriteArrayList<>();
-    private LocalCluster cluster;
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private LocalControlCluster cluster;
 
-    Engine engine() {
-        return Engine.PORTOLAN;
+    LogEngine engine() {
+        return LogEngine.PORTOLAN;
     }
 
     @BeforeAll
     void start(@TempDir Path directory) {
         cluster =
-                LocalCluster.start(
+                LocalControlCluster.start(
                         3,
                         directory,
                         InstantSource.system(),
-                        (what, cause) -> fatal.add(what + ": " + cause),
+                        (message, cause) -> fatalErrors.add(message + ": " + cause),
                         options ->
                                 options.withEngine(engine())
-                                        .withLimits(Limits.INITIAL.withHistoryChanges(HISTORY))
+                                        .withLimits(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT))
                                         .withCredentials(
-                                                AUTHORITY.of(
+                                                AUTHORITY.sourceFor(
                                                         options.cluster(),
                                                         options.nodeId().value())));
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
     }
 
     @AfterAll
@@ -73,8 +73,8 @@ class ThreeNodesIT extends StoreContract {
     }
 
     @AfterEach
-    void nothingWasFatal() {
-        assertThat(fatal).isEmpty();
+    void assertNoFatalErrors() {
+        assertThat(fatalErrors).isEmpty();
     }
 
     @Override
@@ -88,66 +88,66 @@ class ThreeNodesIT extends StoreContract {
     }
 
     @Test
-    void readsAtEveryNodeWhatWasAcknowledgedAtAnother() {
+    void everyNodeReadsWritesAcknowledgedByAnother() {
         for (int i = 0; i < 10; i++) {
-            ResourceKey key = configMap("everywhere-" + i);
+            ResourceKey key = configMapKey("everywhere-" + i);
             ControlNode writer = cluster.nodes().get(i % 3);
             StoredObject written =
-                    ((WriteOutcome.Written) writer.store().write(Write.create(key, value("1"))))
-                            .only();
+                    ((WriteOutcome.Written) writer.store().write(Write.create(key, configMapWith("1"))))
+                            .singleObject();
 
             for (ControlNode reader : cluster.nodes()) {
-                assertThat(reader.store().get(key, ReadLevel.LINEARIZABLE)).contains(written);
+                assertThat(reader.store().get(key, ReadConsistency.LINEARIZABLE)).contains(written);
             }
         }
     }
 
     @Test
-    void hasEveryWriteOnTwoDisksBeforeItIsAcknowledged() {
+    void syncsWriteOnTwoNodesBeforeAcknowledging() {
         ControlNode leader = awaitLeader();
         for (int i = 0; i < 20; i++) {
-            long atLeader = leader.forced();
-            long atFollowers = forcedAtFollowers(leader);
-            leader.store().write(Write.create(configMap("two-disks-" + i), value("1")));
+            long leaderFsyncs = leader.fsyncCount();
+            long followerFsyncs = followerFsyncCount(leader);
+            leader.store().write(Write.create(configMapKey("two-disks-" + i), configMapWith("1")));
 
-            assertThat(leader.forced()).isGreaterThan(atLeader);
-            assertThat(forcedAtFollowers(leader)).isGreaterThan(atFollowers);
+            assertThat(leader.fsyncCount()).isGreaterThan(leaderFsyncs);
+            assertThat(followerFsyncCount(leader)).isGreaterThan(followerFsyncs);
         }
     }
 
     @Test
-    void losesNoAcknowledgedWriteWithItsLeader() throws Exception {
+    void losesNoAcknowledgedWriteWhenLeaderFails() throws Exception {
         Map<ResourceKey, StoredObject> acknowledged = new ConcurrentHashMap<>();
         AtomicBoolean stopped = new AtomicBoolean();
         List<Thread> writers = new ArrayList<>();
         for (int w = 0; w < 4; w++) {
-            int number = w;
+            int writerId = w;
             writers.add(
                     Thread.ofVirtual()
                             .start(() -> {
                                 for (int i = 0; !stopped.get(); i++) {
-                                    write(configMap("survives-" + number + "-" + i), acknowledged);
+                                    write(configMapKey("survives-" + writerId + "-" + i), acknowledged);
                                 }
                             }));
         }
-        Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() > 50);
+        Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() > 50);
         ControlNode leader = awaitLeader();
-        Term term = leader.leadership().leading().orElseThrow();
-        NodeName lost = leader.options().nodeId();
-        cluster.stop(lost);
+        Term term = leader.leadership().leaderTerm().orElseThrow();
+        NodeName oldLeader = leader.options().nodeId();
+        cluster.stop(oldLeader);
         int before = acknowledged.size();
-        Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() > before + 50);
-        assertThat(awaitLeader().leadership().leading().orElseThrow()).isGreaterThan(term);
-        cluster.start(lost);
-        cluster.awaitReady(PATIENCE);
+        Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() > before + 50);
+        assertThat(awaitLeader().leadership().leaderTerm().orElseThrow()).isGreaterThan(term);
+        cluster.start(oldLeader);
+        cluster.awaitReady(TIMEOUT);
         stopped.set(true);
         for (Thread writer : writers) {
-            assertThat(writer.join(PATIENCE)).isTrue();
+            assertThat(writer.join(TIMEOUT)).isTrue();
         }
 
         for (ControlNode node : cluster.nodes()) {
             acknowledged.forEach((key, object) ->
-                    assertThat(node.store().get(key, ReadLevel.LINEARIZABLE)).contains(object));
+                    assertThat(node.store().get(key, ReadConsistency.LINEARIZABLE)).contains(object));
         }
         assertThat(cluster.nodes())
                 .extracting(node -> SnapshotCodec.encode(node.state()))
@@ -164,26 +164,26 @@ class ThreeNodesIT extends StoreContract {
                 return;
             }
             ControlNode node = nodes.get(Math.floorMod(key.hashCode(), nodes.size()));
-            if (node.store().write(Write.create(key, value("1")))
+            if (node.store().write(Write.create(key, configMapWith("1")))
                     instanceof WriteOutcome.Written written) {
-                acknowledged.put(key, written.only());
+                acknowledged.put(key, written.singleObject());
             }
         } catch (StoreException e) {
             assertThat(e.reason()).isNotEqualTo(StoreException.Reason.TOO_LARGE);
         }
     }
 
-    private long forcedAtFollowers(ControlNode leader) {
+    private long followerFsyncCount(ControlNode leader) {
         return cluster.nodes().stream()
                 .filter(node -> node != leader)
-                .mapToLong(ControlNode::forced)
+                .mapToLong(ControlNode::fsyncCount)
                 .sum();
     }
 
     private ControlNode awaitLeader() {
         Awaitility.await()
                 .pollDelay(Duration.ZERO)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> cluster.leader().isPresent());
         return cluster.leader().orElseThrow();
     }

@@ -5,7 +5,7 @@ package dev.portolan.control;
  */
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
     @Override
-    Engine engine() {
-        return Engine.ATOMIX;
+    LogEngine engine() {
+        return LogEngine.ATOMIX;
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.daemon;
 
 import dev.portolan.api.security.BearerTokens;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.config.PortolanConfig;
 
@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that setting is empty, the node uses one administrator token, which it creates as {@code admin.token} in the data directory.
- * @param admin the administrator token; empty if {@code api.tokens} is set
+ * @param adminToken the administrator token; empty if {@code api.tokens} is set
  */
-public record AccessTokens(BearerTokens tokens, Optional<String> admin) {
+public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
     private static final int TOKEN_BYTES = 32;
 
     /**
@@ -27,22 +27,22 @@ public record AccessTokens(BearerTokens tokens, Optional<String> admin) {
  */
     public static AccessTokens read(PortolanConfig config, RandomGenerator random)
             throws IOException {
-        Map<String, Identity> known = new HashMap<>();
+        Map<String, UserIdentity> identities = new HashMap<>();
         for (PortolanConfig.Token token : config.api().tokens()) {
-            known.put(
+            identities.put(
                     Files.readString(token.tokenFile()).strip(),
-                    new Identity(token.user(), token.groups()));
+                    new UserIdentity(token.user(), token.groups()));
         }
-        if (!known.isEmpty()) {
-            return new AccessTokens(new BearerTokens(known), Optional.empty());
+        if (!identities.isEmpty()) {
+            return new AccessTokens(new BearerTokens(identities), Optional.empty());
         }
-        String admin = adminToken(config.node().dataDir().resolve("admin.token"), random);
+        String adminToken = readOrCreateAdminToken(config.node().dataDir().resolve("admin.token"), random);
         return new AccessTokens(
-                new BearerTokens(Map.of(admin, Identity.administrator("admin"))),
-                Optional.of(admin));
+                new BearerTokens(Map.of(adminToken, UserIdentity.administrator("admin"))),
+                Optional.of(adminToken));
     }
 
-    private static String adminToken(Path file, RandomGenerator random) throws IOException {
+    private static String readOrCreateAdminToken(Path file, RandomGenerator random) throws IOException {
         if (Files.exists(file)) {
             return Files.readString(file).strip();
         }

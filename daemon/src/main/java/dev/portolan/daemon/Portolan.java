@@ -71,14 +71,14 @@ public final class Portolan {
     public static void main(String[] arguments) {
         // Otherwise picocli opens every jar on the class path at startup to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
-        if (isResolver(arguments)) {
+        if (isDnsCommand(arguments)) {
             // Prepare UDP socket support in parallel with argument parsing.
-            Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::prepare);
+            Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::warmUp);
         }
-        System.exit(commandLine(wanted(arguments)).execute(arguments));
+        System.exit(commandLine(commandsToLoad(arguments)).execute(arguments));
     }
 
-    private static ClusterName clusterName(String text) {
+    private static ClusterName parseClusterName(String text) {
         try {
             return new ClusterName(text);
         } catch (IllegalArgumentException e) {
@@ -86,7 +86,7 @@ public final class Portolan {
         }
     }
 
-    private static boolean isResolver(String[] arguments) {
+    private static boolean isDnsCommand(String[] arguments) {
         return arguments.length > 0 && arguments[0].equals("dns");
     }
 
@@ -100,16 +100,16 @@ public final class Portolan {
     /**
  * Returns the subcommands to register. {@code portolan dns} loads only itself, because introspecting all commands takes as long as starting the resolver.
  */
-    private static List<Class<?>> wanted(String[] arguments) {
-        return isResolver(arguments) ? List.of(DnsCommand.class) : COMMANDS;
+    private static List<Class<?>> commandsToLoad(String[] arguments) {
+        return isDnsCommand(arguments) ? List.of(DnsCommand.class) : COMMANDS;
     }
 
     private static CommandLine commandLine(List<Class<?>> commands) {
-        CommandLine line = new CommandLine(new Portolan());
-        commands.forEach(line::addSubcommand);
-        line.registerConverter(ClusterName.class, Portolan::clusterName);
-        line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setExecutionExceptionHandler((exception, command, result) -> {
+        CommandLine commandLine = new CommandLine(new Portolan());
+        commands.forEach(commandLine::addSubcommand);
+        commandLine.registerConverter(ClusterName.class, Portolan::parseClusterName);
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setExecutionExceptionHandler((exception, command, result) -> {
             if (exception instanceof ClientException
                     || exception instanceof BackupException
                     || exception instanceof EncryptionException
@@ -121,6 +121,6 @@ public final class Portolan {
             }
             throw exception;
         });
-        return line;
+        return commandLine;
     }
 }

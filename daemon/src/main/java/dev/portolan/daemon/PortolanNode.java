@@ -1,17 +1,17 @@
 package dev.portolan.daemon;
 
-import dev.portolan.api.ApiOptions;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.EndpointSecurity;
 import dev.portolan.api.ProtocolMount;
-import dev.portolan.api.admission.Admission;
+import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;
-import dev.portolan.api.grpc.GrpcPlugins;
-import dev.portolan.api.grpc.PlacementServer;
-import dev.portolan.api.grpc.StoredPlacements;
-import dev.portolan.api.kube.protocol.Answer;
-import dev.portolan.api.kube.verb.ObjectVerbs;
+import dev.portolan.api.grpc.GrpcPluginClient;
+import dev.portolan.api.grpc.GrpcApiServer;
+import dev.portolan.api.grpc.StoreBackedPlacementOperations;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
@@ -21,19 +21,19 @@ import dev.portolan.control.ControlOptions;
 import dev.portolan.control.QuotaStore;
 import dev.portolan.control.peer.NodeCredentials;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.control.placement.PlacementDriver;
-import dev.portolan.control.placement.ProposedMoves;
-import dev.portolan.control.placement.RecalledDecisions;
-import dev.portolan.control.placement.RehearsedWhatIf;
-import dev.portolan.control.state.Limits;
-import dev.portolan.daemon.cluster.FollowedClusters;
+import dev.portolan.control.placement.SchedulingLoopDriver;
+import dev.portolan.control.placement.RebalancePlanner;
+import dev.portolan.control.placement.DecisionReplayer;
+import dev.portolan.control.placement.SimulatedWhatIf;
+import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.telemetry.PlacementMetrics;
 import dev.portolan.daemon.telemetry.PlacementTraces;
 import dev.portolan.discovery.SlowStart;
 import dev.portolan.dns.BuiltInCorefile;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.catalog.CatalogObjects;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.server.UdpSettings;
 import dev.portolan.members.MembersOptions;
@@ -71,28 +71,28 @@ public final class PortolanNode implements AutoCloseable {
     /**
  * The name of the control cluster, which also appears in the nodes' certificates.
  */
-    private static final String CONTROL_CLUSTER = "portolan";
+    private static final String CONTROL_CLUSTER_NAME = "portolan";
 
-    private static final Duration READY_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
     /**
  * The time for an operator to add a joining node, and for that node to receive the state.
  */
-    private static final Duration JOIN_DEADLINE = Duration.ofMinutes(15);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(15);
 
-    private final Lifecycle lifecycle;
+    private final ComponentLifecycle lifecycle;
     private final CertificateAuthority authority;
     private final ControlNode control;
     private final ApiServer api;
-    private final PlacementServer grpc;
+    private final GrpcApiServer grpc;
     private final DnsServer dns;
 
     private PortolanNode(
-            Lifecycle lifecycle,
+            ComponentLifecycle lifecycle,
             CertificateAuthority authority,
             ControlNode control,
             ApiServer api,
-            PlacementServer grpc,
+            GrpcApiServer grpc,
             DnsServer dns) {
         this.lifecycle = lifecycle;
         this.authority = authority;
@@ -105,20 +105,20 @@ public final class PortolanNode implements AutoCloseable {
     /**
  * The intervals and timeouts of the member and volume replication loops.
  */
-    public record Pace(MembersOptions members, ReplicationOptions replication) {
+    public record LoopTiming(MembersOptions members, ReplicationOptions replication) {
         /**
  * Timing that detects failures within seconds, for nearby members.
  */
-        public static final Pace DEMO = new Pace(MembersOptions.DEMO, ReplicationOptions.DEMO);
+        public static final LoopTiming DEMO = new LoopTiming(MembersOptions.DEMO, ReplicationOptions.DEMO);
 
         /**
  * Returns the timing from the {@code members} and {@code volumes} settings.
  */
-        public static Pace of(PortolanConfig config) {
-            return new Pace(
-                    MembersOptions.DEFAULTS.watching(
+        public static LoopTiming of(PortolanConfig config) {
+            return new LoopTiming(
+                    MembersOptions.DEFAULTS.withFailureDetection(
                             config.members().unreachableAfter(), config.members().observe()),
-                    ReplicationOptions.DEFAULTS.withDrift(config.volumes().drift()));
+                    ReplicationOptions.DEFAULTS.withMaxClockDrift(config.volumes().drift()));
         }
     }
 
@@ -126,13 +126,13 @@ public final class PortolanNode implements AutoCloseable {
  * The dependencies that a node needs in addition to its settings.
  * @param vertx a shared instance, which the caller closes
  * @param tokens the bearer tokens that both APIs accept
- * @param pace the timing of the member and replication loops
+ * @param timing the timing of the member and replication loops
  * @param random the source of UIDs, tokens and jitter; must be thread-safe
  */
-    public record Surroundings(
+    public record Environment(
             Vertx vertx,
             BearerTokens tokens,
-            Pace pace,
+            LoopTiming timing,
             InstantSource clock,
             RandomGenerator random) {}
 
@@ -140,11 +140,11 @@ public final class PortolanNode implements AutoCloseable {
  * Starts a node and returns once it is serving. A node with stored state serves it even without a leader; a new node waits for a leader.
  * @throws IOException if an address cannot be bound or a file cannot be read
  */
-    public static PortolanNode start(PortolanConfig config, Surroundings surroundings)
+    public static PortolanNode start(PortolanConfig config, Environment environment)
             throws IOException {
-        Lifecycle lifecycle = new Lifecycle();
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
         try {
-            return start(config, surroundings, lifecycle);
+            return start(config, environment, lifecycle);
         } catch (IOException | RuntimeException e) {
             lifecycle.close();
             throw e;
@@ -152,63 +152,63 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     private static PortolanNode start(
-            PortolanConfig config, Surroundings around, Lifecycle lifecycle) throws IOException {
-        InstantSource clock = around.clock();
-        NodeKeys.createForNewCluster(config);
+            PortolanConfig config, Environment environment, ComponentLifecycle lifecycle) throws IOException {
+        InstantSource clock = environment.clock();
+        EncryptionKeyFile.createForNewCluster(config);
         CertificateAuthority authority =
-                CertificateAuthority.in(config.api().pki(), "portolan", clock);
+                CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
         ControlNode control =
                 lifecycle.add(
                         "control", ControlNode.start(controlOptions(config, authority, clock)));
-        boolean knowsTheState = control.recall(READY_DEADLINE);
+        boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
         control.requireSecretKeys();
         ResourceStore store = control.store();
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         PlacementMetrics metrics = new PlacementMetrics(registry);
-        metrics.watch(control.leadership(), store);
+        metrics.registerGauges(control.leadership(), store);
         QuotaStore clientStore = StorageQuotas.enforce(config.storage(), control, registry);
-        EventSink events = metrics.counting(control.events());
-        PlacementDriver placing =
+        EventSink events = metrics.counted(control.events());
+        SchedulingLoopDriver placementDriver =
                 lifecycle.add(
                         "placement",
-                        new PlacementDriver(
+                        new SchedulingLoopDriver(
                                 store,
                                 clientStore.limiting(
-                                        committer(control, config, metrics, lifecycle)),
+                                        instrumentedCommitter(control, config, metrics, lifecycle)),
                                 control.leadership(),
                                 events,
-                                metrics.timing(Scheduler.standard()),
-                                lifecycle.add("plugins", new GrpcPlugins()),
+                                metrics.timed(Scheduler.standard()),
+                                lifecycle.add("plugins", new GrpcPluginClient()),
                                 clock));
-        ProposedMoves moves = new ProposedMoves(Rebalancer.standard(), control::state, clock);
-        FederationLoops loops =
+        RebalancePlanner moves = new RebalancePlanner(Rebalancer.standard(), control::state, clock);
+        LeaderLoops loops =
                 lifecycle.add(
                         "loops",
-                        FederationLoops.start(
+                        LeaderLoops.start(
                                 control,
                                 events,
-                                placing,
+                                placementDriver,
                                 moves,
-                                around,
-                                patience(control),
-                                knowsTheState));
-        DnsServer dns = lifecycle.add("dns", dns(config.dns(), store, registry, around));
+                                environment,
+                                leaderTimeout(control),
+                                hasStoredState));
+        DnsServer dns = lifecycle.add("dns", startDns(config.dns(), store, registry, environment));
         EndpointSecurity security =
-                SecurityWiring.start(config.security(), around, registry, lifecycle);
+                SecurityWiring.start(config.security(), environment, registry, lifecycle);
         KindRegistry kinds = KindRegistry.federation();
-        List<Admission> admissions = NameAdmission.afterBuiltIns(kinds, store);
-        PortolanConfig.Fairness share = config.fairness();
-        var flow =
+        List<AdmissionCheck> admissions = DnsNameAdmission.afterBuiltIns(kinds, store);
+        PortolanConfig.Fairness fairness = config.fairness();
+        var flowControl =
                 new FlowControl(
-                        UserLimits.of(share.cpuPercent(), share.cpuBurst(), share.watches()));
-        ApiOptions options =
-                ApiOptions.of(
+                        UserLimits.of(fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
+        ApiServerOptions options =
+                ApiServerOptions.of(
                                 "portolan",
                                 SecurityWiring.endpoint(
                                                 config.api().listen(), config, authority, security)
-                                        .withFlowControl(flow))
+                                        .withFlowControl(flowControl))
                         .withAdmissions(admissions)
-                        .withRoute("/metrics", request -> Answer.text(200, registry.scrape()));
+                        .withRoute("/metrics", request -> ApiResponse.text(200, registry.scrape()));
         var agents =
                 new AgentEndpoint(
                         new AgentRegistry(store, authority::issueAgent, clock), loops::tunnels);
@@ -216,42 +216,42 @@ public final class PortolanNode implements AutoCloseable {
                 lifecycle.add(
                         "api",
                         ApiServer.start(
-                                around.vertx(),
+                                environment.vertx(),
                                 options,
                                 clientStore,
                                 kinds,
                                 clock,
-                                around.random(),
+                                environment.random(),
                                 new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
-        PlacementServer grpc =
+        GrpcApiServer grpc =
                 lifecycle.add(
                         "grpc",
-                        PlacementServer.start(
-                                around.vertx(),
+                        GrpcApiServer.start(
+                                environment.vertx(),
                                 SecurityWiring.endpoint(
                                                 config.grpc().listen(), config, authority, security)
-                                        .withFlowControl(flow),
+                                        .withFlowControl(flowControl),
                                 store,
-                                new StoredPlacements(
+                                new StoreBackedPlacementOperations(
                                         store,
-                                        placing,
-                                        new RecalledDecisions(Scheduler.standard(), control::state),
-                                        new RehearsedWhatIf(
+                                        placementDriver,
+                                        new DecisionReplayer(Scheduler.standard(), control::state),
+                                        new SimulatedWhatIf(
                                                 Scheduler.standard(), control::state, clock),
                                         moves,
-                                        new ObjectVerbs(
+                                        new VerbDispatcher(
                                                 clientStore,
                                                 admissions,
                                                 false,
                                                 clock,
-                                                around.random()),
+                                                environment.random()),
                                         kinds,
                                         clock),
                                 control.cluster(),
-                                control.backups(),
+                                control.backupSource(),
                                 () -> isReady(control)));
-        if (!knowsTheState) {
-            loops.awaitBegun();
+        if (!hasStoredState) {
+            loops.awaitStarted();
         }
         return new PortolanNode(lifecycle, authority, control, api, grpc, dns);
     }
@@ -264,7 +264,7 @@ public final class PortolanNode implements AutoCloseable {
         return api;
     }
 
-    public PlacementServer grpc() {
+    public GrpcApiServer grpc() {
         return grpc;
     }
 
@@ -287,80 +287,80 @@ public final class PortolanNode implements AutoCloseable {
     /**
  * Returns the time to wait for a leader. A joining node waits longer, because an operator has to add it.
  */
-    private static Duration patience(ControlNode control) {
+    private static Duration leaderTimeout(ControlNode control) {
         if (!control.options().join()) {
-            return READY_DEADLINE;
+            return READY_TIMEOUT;
         }
         LOG.info(
                 "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add NAME=HOST:PORT\"",
                 control.options().nodeId());
-        return JOIN_DEADLINE;
+        return JOIN_TIMEOUT;
     }
 
     private static ControlOptions controlOptions(
             PortolanConfig config, CertificateAuthority authority, InstantSource clock) {
         PortolanConfig.Control control = config.control();
-        ControlPlace place = ControlPlace.of(config);
+        ControlNodeLayout layout = ControlNodeLayout.of(config);
         ControlOptions options =
                 ControlOptions.of(
-                                CONTROL_CLUSTER,
-                                place.self(),
-                                place.peers(),
-                                place.directory(),
+                                CONTROL_CLUSTER_NAME,
+                                layout.self(),
+                                layout.peers(),
+                                layout.directory(),
                                 clock)
                         .withJoin(control.join())
-                        .withKeyFile(NodeKeys.file(config))
+                        .withKeyFile(EncryptionKeyFile.path(config))
                         .withLimits(limits(control))
                         .withCredentials(
                                 control.tls()
                                         .map(tls ->
-                                                NodeCredentials.files(
+                                                NodeCredentials.fromFiles(
                                                         tls.certificate(),
                                                         tls.key(),
                                                         tls.authority()))
                                         .orElseGet(() ->
-                                                new IssuedCredentials(
+                                                new RenewingNodeCredentials(
                                                         authority,
                                                         new PeerIdentity(
-                                                                CONTROL_CLUSTER, place.self()),
+                                                                CONTROL_CLUSTER_NAME, layout.self()),
                                                         clock)));
         // A single node has no peers to wait for, so the configured election timeout does not
         // apply.
-        return place.peers().size() == 1
+        return layout.peers().size() == 1
                 ? options
                 : options.withElectionTimeout(control.electionTimeout(), control.heartbeat());
     }
 
-    private static Limits limits(PortolanConfig.Control control) {
-        return Limits.INITIAL
+    private static RetentionLimits limits(PortolanConfig.Control control) {
+        return RetentionLimits.INITIAL
                 .withHistoryChanges(control.history())
                 .withHistoryBytes((long) control.historyMegabytes() << 20)
-                .withRequests(control.requestsPerClient(), Limits.INITIAL.clients());
+                .withRequests(control.requestsPerClient(), RetentionLimits.INITIAL.clients());
     }
 
-    private static PlanCommitter committer(
+    private static PlanCommitter instrumentedCommitter(
             ControlNode control,
             PortolanConfig config,
             PlacementMetrics metrics,
-            Lifecycle lifecycle) {
-        PlanCommitter timed = metrics.timing(control.committer());
+            ComponentLifecycle lifecycle) {
+        PlanCommitter timed = metrics.timed(control.committer());
         return config.telemetry()
                 .traces()
                 .map(collector ->
                         lifecycle
-                                .add("traces", PlacementTraces.to(collector, config.node().name()))
-                                .tracing(timed))
+                                .add("traces", PlacementTraces.exportingTo(collector, config.node().name()))
+                                .traced(timed))
                 .orElse(timed);
     }
 
-    private static DnsServer dns(
+    private static DnsServer startDns(
             PortolanConfig.Dns dns,
             ResourceStore store,
             PrometheusMeterRegistry registry,
-            Surroundings around)
+            Environment environment)
             throws IOException {
         Corefile corefile =
-                dns.corefile().isPresent() ? Corefile.read(dns.corefile().get()) : builtIn(dns);
+                dns.corefile().isPresent() ? Corefile.read(dns.corefile().get()) : builtInCorefile(dns);
         return DnsServer.start(
                 new DnsOptions(
                         DnsOptions.DEFAULT.dnsPort(),
@@ -372,22 +372,22 @@ public final class PortolanNode implements AutoCloseable {
                                 dns.udp().repliesPerSecond()),
                         new SlowStart(dns.slowStart())),
                 corefile,
-                CatalogObjects.in(store),
-                new FollowedClusters(around::vertx, registry),
+                CatalogListWatcher.forStore(store),
+                new InformerKubernetesSource(environment::vertx, registry),
                 registry,
-                around.clock(),
-                around.random());
+                environment.clock(),
+                environment.random());
     }
 
     /**
  * Returns true if the node is the leader or has received state from one.
  */
     private static boolean isReady(ControlNode control) {
-        return control.leadership().leading().isPresent()
+        return control.leadership().leaderTerm().isPresent()
                 || control.state().revision().isAfter(Revision.ZERO);
     }
 
-    private static Corefile builtIn(PortolanConfig.Dns dns) {
+    private static Corefile builtInCorefile(PortolanConfig.Dns dns) {
         return new BuiltInCorefile(dns.listen(), dns.health(), dns.ready(), dns.metrics())
                 .corefile(dns.globalZones());
     }

@@ -1,14 +1,14 @@
 package dev.portolan.daemon;
 
-import dev.portolan.api.Endpoint;
+import dev.portolan.api.ServingEndpoint;
 import dev.portolan.api.EndpointSecurity;
-import dev.portolan.api.audit.AuditFile;
+import dev.portolan.api.audit.AuditFileWriter;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditPolicy;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcOptions;
-import dev.portolan.api.security.OidcTokens;
+import dev.portolan.api.security.OidcTokenVerifier;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
 import dev.portolan.daemon.client.ClientException;
@@ -34,43 +34,43 @@ final class SecurityWiring {
  */
     static EndpointSecurity start(
             SecurityConfig config,
-            PortolanNode.Surroundings around,
+            PortolanNode.Environment environment,
             MeterRegistry registry,
-            Lifecycle lifecycle) {
+            ComponentLifecycle lifecycle) {
         Optional<CertificateFiles> certificate =
                 config.tls().map(tls -> new CertificateFiles(tls.certificate(), tls.key()));
         certificate.ifPresent(
                 files -> lifecycle.add("api.tls", new ReloadLoop("api.tls", files::reload)));
         return new EndpointSecurity(
-                around.tokens(),
+                environment.tokens(),
                 config.oidc()
                         .map(oidc ->
                                 lifecycle.add(
-                                        "oidc", new OidcTokens(options(oidc), around.clock()))),
+                                        "oidc", new OidcTokenVerifier(oidcOptions(oidc), environment.clock()))),
                 certificate,
                 config.audit()
                         .map(audit ->
                                 AuditLog.of(
-                                        policy(audit),
-                                        lifecycle.add("audit", open(audit, registry))::append,
-                                        around.clock()))
-                        .orElse(AuditLog.OFF));
+                                        readAuditPolicy(audit),
+                                        lifecycle.add("audit", openAuditFile(audit, registry))::append,
+                                        environment.clock()))
+                        .orElse(AuditLog.DISABLED));
     }
 
     /**
  * Returns the endpoint of one API. Both APIs use the same server names and authentication.
  */
-    static Endpoint endpoint(
+    static ServingEndpoint endpoint(
             HostPort listen,
             PortolanConfig config,
             CertificateAuthority authority,
             EndpointSecurity security) {
-        return Endpoint.of(listen.host(), listen.port(), authority)
+        return ServingEndpoint.of(listen.host(), listen.port(), authority)
                 .withServerNames(config.api().names())
                 .withSecurity(security);
     }
 
-    private static OidcOptions options(SecurityConfig.Oidc oidc) {
+    private static OidcOptions oidcOptions(SecurityConfig.Oidc oidc) {
         return new OidcOptions(
                 oidc.issuerUrl(),
                 oidc.clientId(),
@@ -83,7 +83,7 @@ final class SecurityWiring {
                 oidc.signingAlgorithms());
     }
 
-    private static AuditPolicy policy(SecurityConfig.Audit audit) {
+    private static AuditPolicy readAuditPolicy(SecurityConfig.Audit audit) {
         if (audit.policyFile().isEmpty()) {
             return AuditPolicy.builtIn();
         }
@@ -95,12 +95,12 @@ final class SecurityWiring {
         }
     }
 
-    private static AuditFile open(SecurityConfig.Audit audit, MeterRegistry registry) {
+    private static AuditFileWriter openAuditFile(SecurityConfig.Audit audit, MeterRegistry registry) {
         try {
             var file =
-                    new AuditFile(
+                    new AuditFileWriter(
                             audit.path(), (long) audit.maxMegabytes() << 20, audit.maxBackups());
-            FunctionCounter.builder("portolan_api_audit_dropped_events", file, AuditFile::dropped)
+            FunctionCounter.builder("portolan_api_audit_dropped_events", file, AuditFileWriter::droppedLines)
                     .register(registry);
             return file;
         } catch (IOException e) {

@@ -1,22 +1,22 @@
 package dev.portolan.daemon;
 
-import dev.portolan.api.admission.Admission;
-import dev.portolan.api.kube.protocol.Cause;
-import dev.portolan.control.placement.WorkloadReview;
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.control.placement.WorkloadAdmissionCheck;
 import dev.portolan.model.resource.DocumentException;
 
 /**
  * An admission check that rejects a workload that the scheduling loop would skip as invalid.
  */
-record WorkloadAdmission(WorkloadReview workloads) implements Admission {
+record WorkloadAdmission(WorkloadAdmissionCheck workloads) implements AdmissionCheck {
     @Override
-    public Admission.Review review(Admission.Input input) {
+    public AdmissionCheck.Review review(AdmissionCheck.Input input) {
         try {
-            workloads.check(input.object(), input.old());
-            return Admission.Review.CLEAN;
+            workloads.check(input.object(), input.oldObject());
+            return AdmissionCheck.Review.ALLOWED;
         } catch (DocumentException e) {
-            return Admission.Review.refused(
-                    Cause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
+            return AdmissionCheck.Review.denied(
+                    StatusCause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
         }
     }
 }

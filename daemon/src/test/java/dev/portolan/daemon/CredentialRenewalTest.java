@@ -23,10 +23,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 class CredentialRenewalTest {
     @Test
-    void issuesAPeerCertificateAnewEveryDay() {
+    void renewsPeerCertificateDaily() {
         var now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
         var credentials =
-                new IssuedCredentials(
+                new RenewingNodeCredentials(
                         CertificateAuthority.inMemory("test", now::get),
                         new PeerIdentity("portolan", new NodeName("a")),
                         now::get);
@@ -40,19 +40,19 @@ class CredentialRenewalTest {
     }
 
     @Test
-    void replacesADeletedAdminToken(@TempDir Path folder) throws IOException {
-        var read =
+    void replacesADeletedAdminToken(@TempDir Path directory) throws IOException {
+        var settings =
                 (ConfigResult.Valid)
                         ConfigReader.read(
                                 ConfigSources.ofFile(
-                                        "test.yaml", "node: {dataDir: '" + folder + "'}"));
-        AccessTokens serving = AccessTokens.read(read.config(), new SecureRandom());
-        Files.delete(folder.resolve("admin.token"));
+                                        "test.yaml", "node: {dataDir: '" + directory + "'}"));
+        AccessTokens serving = AccessTokens.read(settings.config(), new SecureRandom());
+        Files.delete(directory.resolve("admin.token"));
 
-        serving.tokens().replaceWith(AccessTokens.read(read.config(), new SecureRandom()).tokens());
+        serving.tokens().replaceWith(AccessTokens.read(settings.config(), new SecureRandom()).tokens());
 
-        assertThat(serving.tokens().find(serving.admin().orElseThrow())).isEmpty();
-        assertThat(serving.tokens().find(Files.readString(folder.resolve("admin.token")).strip()))
+        assertThat(serving.tokens().find(serving.adminToken().orElseThrow())).isEmpty();
+        assertThat(serving.tokens().find(Files.readString(directory.resolve("admin.token")).strip()))
                 .isPresent();
     }
 }

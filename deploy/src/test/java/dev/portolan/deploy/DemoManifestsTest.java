@@ -12,8 +12,8 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.simulator.FleetPlan;
-import dev.portolan.simulator.cluster.MemberPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,28 +41,28 @@ class DemoManifestsTest {
     }
 
     @Test
-    void theMembersAreThoseThatTheSimulatorStarts() throws IOException {
-        List<MemberCluster> written =
+    void memberClustersMatchTheSimulatedFleet() throws IOException {
+        List<MemberCluster> declared =
                 ofKind(MemberCluster.KIND).stream().map(MemberCluster::read).toList();
-        List<MemberPlan> simulated = FleetPlan.demo().members();
+        List<SimulatedMemberSpec> simulated = SimulatedFleetSpec.demo().members();
 
-        assertThat(written)
+        assertThat(declared)
                 .extracting(MemberCluster::name)
-                .containsExactlyElementsOf(simulated.stream().map(MemberPlan::name).toList());
-        assertThat(written)
+                .containsExactlyElementsOf(simulated.stream().map(SimulatedMemberSpec::name).toList());
+        assertThat(declared)
                 .allSatisfy(member -> {
-                    MemberPlan plan = plan(simulated, member);
+                    SimulatedMemberSpec plan = planOf(simulated, member);
                     assertThat(member.spec().provider()).isEqualTo(plan.location().provider());
                     assertThat(member.spec().region()).isEqualTo(plan.location().region());
                     assertThat(member.spec().zones()).isEqualTo(plan.zones());
                     assertThat(plan.storageClasses())
-                            .extracting(MemberPlan.StorageClassPlan::name)
+                            .extracting(SimulatedMemberSpec.StorageClassSpec::name)
                             .containsAll(member.spec().storageClasses().values());
                 });
     }
 
     @Test
-    void aPolicyIsForEveryWorkloadOfTheShop() throws IOException {
+    void everyWorkloadIsSelectedByAPolicy() throws IOException {
         List<PlacementPolicy> policies =
                 ofKind(PlacementPolicy.KIND).stream().map(PlacementPolicy::read).toList();
         List<Document> workloads = new ArrayList<>(ofKind("Deployment"));
@@ -70,7 +70,7 @@ class DemoManifestsTest {
 
         assertThat(workloads).hasSizeGreaterThan(10);
         assertThat(workloads)
-                .allSatisfy(workload -> assertThat(policies).anyMatch(p -> p.selects(workload)));
+                .allSatisfy(workload -> assertThat(policies).anyMatch(policy -> policy.selects(workload)));
     }
 
     @Test
@@ -86,7 +86,7 @@ class DemoManifestsTest {
                 .contains(application.spec().policyRef());
     }
 
-    private static MemberPlan plan(List<MemberPlan> plans, MemberCluster member) {
+    private static SimulatedMemberSpec planOf(List<SimulatedMemberSpec> plans, MemberCluster member) {
         return plans.stream()
                 .filter(plan -> plan.name().equals(member.name()))
                 .findFirst()
@@ -94,7 +94,7 @@ class DemoManifestsTest {
     }
 
     private static List<Document> ofKind(String kind) throws IOException {
-        return manifests().stream().filter(m -> m.kind().equals(kind)).toList();
+        return manifests().stream().filter(manifest -> manifest.kind().equals(kind)).toList();
     }
 
     static List<Document> manifests() throws IOException {

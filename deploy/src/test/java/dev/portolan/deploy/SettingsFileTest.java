@@ -19,7 +19,7 @@ class SettingsFileTest {
     private static final Path FILE = Path.of("config", "portolan.yaml");
 
     @Test
-    void theSettingsFileIsAcceptedAndHoldsTheDefaults() throws IOException {
+    void sampleFileIsValidAndEqualsTheDefaults() throws IOException {
         ConfigResult withFile =
                 ConfigReader.read(ConfigSources.ofFile("portolan.yaml", Files.readString(FILE)));
         ConfigResult withoutFile = ConfigReader.read(ConfigSources.ofFile("none", ""));
@@ -28,7 +28,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void aKeyThatTheCodeDoesNotKnowWouldBeFound() throws IOException {
+    void anUnknownKeyInTheSampleFileIsReported() throws IOException {
         String yaml = Files.readString(FILE).replace("unreachableAfter", "unreachableSince");
 
         assertThat(ConfigReader.read(ConfigSources.ofFile("portolan.yaml", yaml)))

@@ -38,47 +38,47 @@ public final class CatalogBuilder {
     /**
  * The latest time that RFC 3339 can express. Later times can overflow the slow-start arithmetic.
  */
-    private static final Instant LATEST_TIME = Instant.parse("9999-12-31T23:59:59Z");
+    private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
-    private record Reporter(ServiceName service, ClusterName cluster) {}
+    private record ReportSource(ServiceName service, ClusterName cluster) {}
 
-    private final ServiceFold services = new ServiceFold(ServiceTable.EMPTY);
+    private final ServiceTableBuilder services = new ServiceTableBuilder(ServiceTable.EMPTY);
 
     /**
  * The service and cluster of each report whose name does not follow {@link MemberService#key}. Needed on removal, when only the key is known.
  */
-    private final Map<ResourceKey, Reporter> oddlyNamed = new HashMap<>();
+    private final Map<ResourceKey, ReportSource> nonCanonicalReports = new HashMap<>();
 
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
-    private final GlobalNamesBuilder names = new GlobalNamesBuilder();
+    private final GlobalNamesBuilder globalNames = new GlobalNamesBuilder();
 
     /**
  * All objects except ServiceExports and MemberServices, retained for serialization. There are few of them.
  */
-    private final Map<ResourceKey, StoredObject> others = new TreeMap<>();
+    private final Map<ResourceKey, StoredObject> nonServiceObjects = new TreeMap<>();
 
-    private List<StoredObject> othersNow = List.of();
+    private List<StoredObject> nonServiceSnapshot = List.of();
 
-    private boolean namesTouched;
+    private boolean globalNamesChanged;
     private Map<ClusterName, List<String>> networks = Map.of();
-    private MemberView view = MemberView.NONE;
-    private boolean membersTouched;
+    private MemberRoutingView view = MemberRoutingView.NONE;
+    private boolean membersChanged;
 
     private final SlowStart slowStart;
 
     /**
  * The latest time at which any member or service started serving.
  */
-    private Instant lastBegan = Instant.EPOCH;
+    private Instant latestServingStart = Instant.EPOCH;
 
-    private Optional<Instant> nextStep = Optional.empty();
+    private Optional<Instant> nextRebuildAt = Optional.empty();
 
     /**
- * The revision of each object that has changed since {@link #built}.
+ * The revision of each object that has changed since {@link #builtRevision}.
  */
-    private final Map<ResourceKey, Revision> changed = new HashMap<>();
+    private final Map<ResourceKey, Revision> pendingRevisions = new HashMap<>();
 
-    private Revision built = Revision.ZERO;
+    private Revision builtRevision = Revision.ZERO;
 
     /**
  * Creates a builder with slow start disabled.
@@ -97,25 +97,25 @@ public final class CatalogBuilder {
  */
     public void put(StoredObject object) {
         ResourceKey key = object.key();
-        if (isOld(key, object.revision())) {
+        if (isStaleElseRecord(key, object.revision())) {
             return;
         }
         ResourceType type = key.type();
         if (type.equals(ResourceType.SERVICE_EXPORTS)) {
             Instant since = object.content().createdAt().orElse(Instant.EPOCH);
-            services.export(nameOf(key), since, object.revision());
+            services.putExport(nameOf(key), since, object.revision());
         } else if (type.equals(ResourceType.MEMBER_SERVICES)) {
             putReport(object);
         } else if (GlobalNamesBuilder.TYPES.contains(type)) {
-            names.put(object);
-            others.put(key, object);
-            namesTouched = true;
+            globalNames.put(object);
+            nonServiceObjects.put(key, object);
+            globalNamesChanged = true;
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             MemberCluster member = MemberCluster.read(object.content());
-            member.servingSince().ifPresent(this::began);
+            member.servingSince().ifPresent(this::recordServingStart);
             members.put(member.name(), member);
-            others.put(key, object);
-            membersTouched = true;
+            nonServiceObjects.put(key, object);
+            membersChanged = true;
         }
     }
 
@@ -124,36 +124,36 @@ public final class CatalogBuilder {
  * @param revision the revision of the deletion
  */
     public void remove(ResourceKey key, Revision revision) {
-        if (isOld(key, revision)) {
+        if (isStaleElseRecord(key, revision)) {
             return;
         }
-        others.remove(key);
+        nonServiceObjects.remove(key);
         ResourceType type = key.type();
         if (type.equals(ResourceType.SERVICE_EXPORTS)) {
             services.removeExport(nameOf(key), revision);
         } else if (type.equals(ResourceType.MEMBER_SERVICES)) {
             removeReport(key, revision);
         } else if (GlobalNamesBuilder.TYPES.contains(type)) {
-            names.remove(key);
-            namesTouched = true;
+            globalNames.remove(key);
+            globalNamesChanged = true;
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             members.remove(new ClusterName(key.name()));
-            membersTouched = true;
+            membersChanged = true;
         }
     }
 
-    private void began(Instant at) {
-        if (at.isAfter(LATEST_TIME)) {
-            throw new DocumentException("", "the time " + at + " is after the year 9999");
+    private void recordServingStart(Instant start) {
+        if (start.isAfter(MAX_TIME)) {
+            throw new DocumentException("", "the time " + start + " is after the year 9999");
         }
-        lastBegan = at.isAfter(lastBegan) ? at : lastBegan;
+        latestServingStart = start.isAfter(latestServingStart) ? start : latestServingStart;
     }
 
     /**
  * Returns the time of the next slow-start step, when the caller must rebuild even without changes. Empty if no member is in slow start.
  */
-    public Optional<Instant> nextStep() {
-        return nextStep;
+    public Optional<Instant> nextRebuildAt() {
+        return nextRebuildAt;
     }
 
     /**
@@ -168,72 +168,72 @@ public final class CatalogBuilder {
  * @param revision the revision up to which the input is complete; changes at or below it are ignored from now on
  */
     public ServiceCatalog build(Revision revision, Instant now) {
-        if (namesTouched || membersTouched) {
-            othersNow = List.copyOf(others.values());
+        if (globalNamesChanged || membersChanged) {
+            nonServiceSnapshot = List.copyOf(nonServiceObjects.values());
         }
-        namesTouched = false;
-        if (membersTouched) {
-            view = members();
-            membersTouched = false;
+        globalNamesChanged = false;
+        if (membersChanged) {
+            view = buildMemberView();
+            membersChanged = false;
         }
-        view = view.at(step(now));
-        built = revision;
-        changed.clear();
-        return new ServiceCatalog(revision, services.build(), view, names.build(), othersNow);
+        view = view.withTime(advanceSlowStart(now));
+        builtRevision = revision;
+        pendingRevisions.clear();
+        return new ServiceCatalog(revision, services.build(), view, globalNames.build(), nonServiceSnapshot);
     }
 
     /**
  * Returns the time for which slow-start shares are computed. The time advances once per step, so that other rebuilds leave the shares unchanged.
  */
-    private Instant step(Instant now) {
-        Instant end = lastBegan.plus(slowStart.length());
-        if (slowStart.length().isZero() || !now.isBefore(end)) {
-            nextStep = Optional.empty();
+    private Instant advanceSlowStart(Instant now) {
+        Instant end = latestServingStart.plus(slowStart.duration());
+        if (slowStart.duration().isZero() || !now.isBefore(end)) {
+            nextRebuildAt = Optional.empty();
             return Instant.MAX;
         }
-        if (nextStep.isPresent() && now.isBefore(nextStep.get())) {
-            return view.at();
+        if (nextRebuildAt.isPresent() && now.isBefore(nextRebuildAt.get())) {
+            return view.evaluatedAt();
         }
         // A start time in the future must not postpone the steps of other members.
-        nextStep = Optional.of(slowStart.nextStep(lastBegan.isAfter(now) ? now : lastBegan, now));
+        nextRebuildAt = Optional.of(slowStart.nextStep(latestServingStart.isAfter(now) ? now : latestServingStart, now));
         return now;
     }
 
     /**
  * Returns true if the change is already superseded; otherwise records its revision. The initial list has each object once and needs no check.
  */
-    private boolean isOld(ResourceKey key, Revision revision) {
-        if (built.equals(Revision.ZERO)) {
+    private boolean isStaleElseRecord(ResourceKey key, Revision revision) {
+        if (builtRevision.equals(Revision.ZERO)) {
             return false;
         }
-        Revision known = changed.getOrDefault(key, built);
-        if (known.isAfter(revision) || known.equals(revision)) {
+        Revision latest = pendingRevisions.getOrDefault(key, builtRevision);
+        if (latest.isAfter(revision) || latest.equals(revision)) {
             return true;
         }
-        changed.put(key, revision);
+        pendingRevisions.put(key, revision);
         return false;
     }
 
     private void putReport(StoredObject object) {
         MemberService service = MemberService.read(object.content());
-        service.spec().servingSince().ifPresent(this::began);
+        service.spec().servingSince().ifPresent(this::recordServingStart);
         ServiceName name = new ServiceName(service.namespace(), service.spec().service());
         ClusterName cluster = service.spec().cluster();
         ResourceKey key = object.key();
         if (!key.equals(MemberService.key(name.namespace(), name.name(), cluster))) {
             removeReport(key, object.revision());
-            oddlyNamed.put(key, new Reporter(name, cluster));
-        } else if (oddlyNamed.containsKey(key)) {
+            nonCanonicalReports.put(key, new ReportSource(name, cluster));
+        } else if (nonCanonicalReports.containsKey(key)) {
             removeReport(key, object.revision());
         }
-        services.report(name, Report.of(object.created(), service.spec()), object.revision());
+        services.putReport(name, MemberServiceReport.of(object.created(), service.spec()), object.revision());
     }
 
     private void removeReport(ResourceKey key, Revision revision) {
-        Reporter odd = oddlyNamed.remove(key);
+        ReportSource source = nonCanonicalReports.remove(key);
         int dot = key.name().lastIndexOf('.');
-        if (odd != null) {
-            services.removeReport(odd.service(), odd.cluster().value(), revision);
+        if (source != null) {
+            services.removeReport(source.service(), source.cluster().value(), revision);
         } else if (dot > 0 && dot < key.name().length() - 1) {
             services.removeReport(
                     new ServiceName(key.namespace(), key.name().substring(0, dot)),
@@ -245,18 +245,18 @@ public final class CatalogBuilder {
     /**
  * Returns the previous instance if nothing relevant changed, which is the usual case and keeps cached answers valid.
  */
-    private MemberView members() {
-        Map<ClusterName, Availability> availability = new HashMap<>();
-        Map<ClusterName, List<String>> now = new HashMap<>();
+    private MemberRoutingView buildMemberView() {
+        Map<ClusterName, MemberAvailability> availability = new HashMap<>();
+        Map<ClusterName, List<String>> currentNetworks = new HashMap<>();
         members.forEach((name, member) -> {
-            availability.put(name, Availability.of(member));
-            now.put(name, member.spec().networks());
+            availability.put(name, MemberAvailability.of(member));
+            currentNetworks.put(name, member.spec().networks());
         });
-        ClientNetworks known = now.equals(networks) ? view.networks() : ClientNetworks.of(now);
-        networks = now;
+        ClientNetworks clientNetworks = currentNetworks.equals(networks) ? view.networks() : ClientNetworks.of(currentNetworks);
+        networks = currentNetworks;
         var next =
-                new MemberView(
-                        availability, known, Paths.of(members.values()), slowStart, view.at());
+                new MemberRoutingView(
+                        availability, clientNetworks, NetworkPaths.of(members.values()), slowStart, view.evaluatedAt());
         return next.equals(view) ? view : next;
     }
 

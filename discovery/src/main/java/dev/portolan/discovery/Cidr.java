@@ -8,11 +8,11 @@ import java.util.Optional;
  */
 public final class Cidr {
     private final byte[] address;
-    private final int length;
+    private final int prefixLength;
 
-    private Cidr(byte[] address, int length) {
+    private Cidr(byte[] address, int prefixLength) {
         this.address = address;
-        this.length = length;
+        this.prefixLength = prefixLength;
     }
 
     byte[] addressCopy() {
@@ -22,8 +22,8 @@ public final class Cidr {
     /**
  * Returns the prefix length in bits.
  */
-    public int length() {
-        return length;
+    public int prefixLength() {
+        return prefixLength;
     }
 
     /**
@@ -32,19 +32,19 @@ public final class Cidr {
     public static Cidr parse(String text) {
         int slash = text.indexOf('/');
         byte[] bytes =
-                bytesOf(slash < 0 ? text : text.substring(0, slash))
-                        .orElseThrow(() -> notOne(text));
-        int length = slash < 0 ? bytes.length * 8 : lengthOf(text, text.substring(slash + 1));
-        if (length < 0 || length > bytes.length * 8) {
-            throw notOne(text);
+                parseAddress(slash < 0 ? text : text.substring(0, slash))
+                        .orElseThrow(() -> invalidCidr(text));
+        int prefixLength = slash < 0 ? bytes.length * 8 : parsePrefixLength(text, text.substring(slash + 1));
+        if (prefixLength < 0 || prefixLength > bytes.length * 8) {
+            throw invalidCidr(text);
         }
-        return new Cidr(bytes, length);
+        return new Cidr(bytes, prefixLength);
     }
 
     /**
  * Parses an IP literal into 4 or 16 bytes. Returns empty for any other text.
  */
-    public static Optional<byte[]> bytesOf(String address) {
+    public static Optional<byte[]> parseAddress(String address) {
         try {
             return Optional.of(InetAddress.ofLiteral(address).getAddress());
         } catch (IllegalArgumentException e) {
@@ -52,11 +52,11 @@ public final class Cidr {
         }
     }
 
-    private static int lengthOf(String text, String digits) {
+    private static int parsePrefixLength(String text, String digits) {
         try {
             return Integer.parseInt(digits);
         } catch (NumberFormatException e) {
-            throw notOne(text);
+            throw invalidCidr(text);
         }
     }
 
@@ -67,17 +67,17 @@ public final class Cidr {
         if (candidate.length != address.length) {
             return false;
         }
-        int whole = length / 8;
-        for (int i = 0; i < whole; i++) {
+        int wholeBytes = prefixLength / 8;
+        for (int i = 0; i < wholeBytes; i++) {
             if (candidate[i] != address[i]) {
                 return false;
             }
         }
-        int rest = length % 8;
-        return rest == 0 || ((candidate[whole] ^ address[whole]) & (0xff00 >> rest) & 0xff) == 0;
+        int remainingBits = prefixLength % 8;
+        return remainingBits == 0 || ((candidate[wholeBytes] ^ address[wholeBytes]) & (0xff00 >> remainingBits) & 0xff) == 0;
     }
 
-    private static IllegalArgumentException notOne(String text) {
+    private static IllegalArgumentException invalidCidr(String text) {
         return new IllegalArgumentException("\"" + text + "\" is not a network such as 10.0.0.0/8");
     }
 }

@@ -19,7 +19,7 @@ public sealed interface ClientLocation {
  */
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof InMember in && in.member.equals(member);
+            return other instanceof InMember inMember && inMember.member.equals(member);
         }
 
         @Override
@@ -59,7 +59,7 @@ public sealed interface ClientLocation {
  */
     default Optional<ClusterName> origin() {
         return switch (this) {
-            case InMember in -> Optional.of(in.member());
+            case InMember inMember -> Optional.of(inMember.member());
             case Outside outside -> outside.near();
         };
     }

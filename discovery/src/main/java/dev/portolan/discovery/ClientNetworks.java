@@ -18,21 +18,21 @@ public final class ClientNetworks {
 
     /**
  * The result of a lookup.
- * @param prefix the prefix length of the matching network, in bits
+ * @param prefixLength the prefix length of the matching network, in bits
  */
-    public record Found(ClientLocation location, int prefix) {}
+    public record Match(ClientLocation location, int prefixLength) {}
 
     /**
  * The networks of one IP version, with their distinct prefix lengths in descending order.
  */
-    private static final class Family {
-        private final Map<Network, Found> networks;
-        private final int[] lengths;
+    private static final class AddressFamilyIndex {
+        private final Map<Network, Match> networks;
+        private final int[] prefixLengths;
 
-        Family(Map<Network, Found> all, boolean isLong) {
-            networks = new HashMap<>(all);
-            networks.keySet().removeIf(network -> network.isLong() != isLong);
-            lengths =
+        AddressFamilyIndex(Map<Network, Match> matches, boolean isIpv6) {
+            networks = new HashMap<>(matches);
+            networks.keySet().removeIf(network -> network.isIpv6() != isIpv6);
+            prefixLengths =
                     networks.keySet().stream()
                             .mapToInt(network -> -network.length())
                             .distinct()
@@ -41,11 +41,11 @@ public final class ClientNetworks {
                             .toArray();
         }
 
-        Optional<Found> locate(byte[] address) {
-            for (int length : lengths) {
-                Found found = networks.get(Network.of(address, length));
-                if (found != null) {
-                    return Optional.of(found);
+        Optional<Match> locate(byte[] address) {
+            for (int length : prefixLengths) {
+                Match match = networks.get(Network.of(address, length));
+                if (match != null) {
+                    return Optional.of(match);
                 }
             }
             return Optional.empty();
@@ -55,12 +55,12 @@ public final class ClientNetworks {
     /**
  * A masked address used as a hash key; IPv4 uses only {@code high}. Created for every query.
  */
-    private record Network(boolean isLong, int length, long high, long low) {
+    private record Network(boolean isIpv6, int length, long high, long low) {
         static Network of(byte[] address, int length) {
-            boolean isLong = address.length > Integer.BYTES;
-            long high = bits(address, 0) & firstBits(length);
-            long low = isLong ? bits(address, Long.BYTES) & firstBits(length - Long.SIZE) : 0;
-            return new Network(isLong, length, high, low);
+            boolean isIpv6 = address.length > Integer.BYTES;
+            long high = readLong(address, 0) & prefixMask(length);
+            long low = isIpv6 ? readLong(address, Long.BYTES) & prefixMask(length - Long.SIZE) : 0;
+            return new Network(isIpv6, length, high, low);
         }
 
         /**
@@ -72,7 +72,7 @@ public final class ClientNetworks {
                     && network.high == high
                     && network.low == low
                     && network.length == length
-                    && network.isLong == isLong;
+                    && network.isIpv6 == isIpv6;
         }
 
         @Override
@@ -80,52 +80,52 @@ public final class ClientNetworks {
             return Long.hashCode(high) * 31 + Long.hashCode(low) + length;
         }
 
-        private static long bits(byte[] address, int from) {
+        private static long readLong(byte[] address, int offset) {
             long bits = 0;
-            for (int i = from; i < from + Long.BYTES; i++) {
+            for (int i = offset; i < offset + Long.BYTES; i++) {
                 bits = bits << 8 | (i < address.length ? address[i] & 0xff : 0);
             }
             return bits;
         }
 
-        private static long firstBits(int count) {
+        private static long prefixMask(int count) {
             return count <= 0 ? 0 : count >= Long.SIZE ? -1 : -1L << (Long.SIZE - count);
         }
     }
 
-    private final Family four;
-    private final Family six;
+    private final AddressFamilyIndex ipv4;
+    private final AddressFamilyIndex ipv6;
 
-    private ClientNetworks(Map<Network, Found> all) {
-        this.four = new Family(all, false);
-        this.six = new Family(all, true);
+    private ClientNetworks(Map<Network, Match> matches) {
+        this.ipv4 = new AddressFamilyIndex(matches, false);
+        this.ipv6 = new AddressFamilyIndex(matches, true);
     }
 
     /**
  * Indexes the {@code spec.networks} of each MemberCluster. If members list the same network, the first by name wins. Skips invalid CIDRs, which admission rejects.
  */
     public static ClientNetworks of(Map<ClusterName, List<String>> networks) {
-        Map<Network, Found> all = new HashMap<>();
+        Map<Network, Match> matches = new HashMap<>();
         new TreeMap<>(networks)
-                .forEach((member, texts) -> {
-                    for (String text : texts) {
+                .forEach((member, cidrs) -> {
+                    for (String text : cidrs) {
                         parse(text)
                                 .ifPresent(cidr ->
-                                        all.putIfAbsent(
-                                                Network.of(cidr.addressCopy(), cidr.length()),
-                                                new Found(
+                                        matches.putIfAbsent(
+                                                Network.of(cidr.addressCopy(), cidr.prefixLength()),
+                                                new Match(
                                                         new ClientLocation.InMember(member),
-                                                        cidr.length())));
+                                                        cidr.prefixLength())));
                     }
                 });
-        return new ClientNetworks(all);
+        return new ClientNetworks(matches);
     }
 
     /**
  * Returns the most specific network that contains the 4- or 16-byte address.
  */
-    public Optional<Found> locate(byte[] address) {
-        return (address.length > Integer.BYTES ? six : four).locate(address);
+    public Optional<Match> locate(byte[] address) {
+        return (address.length > Integer.BYTES ? ipv6 : ipv4).locate(address);
     }
 
     private static Optional<Cidr> parse(String text) {

@@ -1,7 +1,7 @@
 package dev.portolan.discovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.List;
@@ -10,10 +10,10 @@ import java.util.Optional;
 /**
  * A service endpoint and the member cluster that it runs in.
  * @param rank 0 for the member nearest to the client and higher for farther ones; 0 if no latency is known
- * @param ports see {@link Exporter#endpointPorts}
+ * @param ports see {@link ServiceExporter#endpointPorts}
  */
 public record ClusterEndpoint(
-        ClusterName cluster, Endpoint endpoint, int rank, Optional<List<ServicePort>> ports) {
+        ClusterName cluster, ServiceEndpoint endpoint, int rank, Optional<List<ServicePort>> ports) {
     public String address() {
         return endpoint.address();
     }

@@ -22,7 +22,7 @@ public record ImportedService(
         ImportType type,
         boolean answerGateways,
         List<ServicePort> ports,
-        List<Exporter> exporters,
+        List<ServiceExporter> exporters,
         Map<ClusterName, List<String>> importIps,
         List<ExportConflicts.Conflict> conflicts) {
     public ImportedService {
@@ -35,24 +35,24 @@ public record ImportedService(
     /**
  * Returns a copy with only the exporters in the given members.
  */
-    ImportedService only(Set<ClusterName> members) {
+    ImportedService restrictedTo(Set<ClusterName> members) {
         return new ImportedService(
                 name,
                 type,
                 answerGateways,
                 ports,
-                exporters.stream().filter(one -> members.contains(one.cluster())).toList(),
+                exporters.stream().filter(exporter -> members.contains(exporter.cluster())).toList(),
                 importIps,
                 conflicts);
     }
 
-    ImportedService with(UnaryOperator<Exporter> change) {
+    ImportedService mapExporters(UnaryOperator<ServiceExporter> mapper) {
         return new ImportedService(
                 name,
                 type,
                 answerGateways,
                 ports,
-                exporters.stream().map(change).toList(),
+                exporters.stream().map(mapper).toList(),
                 importIps,
                 conflicts);
     }
@@ -60,12 +60,12 @@ public record ImportedService(
     /**
  * Returns true if slow start makes the answer depend on the query's slot. Always false for a headless service, whose clients need all endpoints.
  */
-    public boolean isStarting() {
+    public boolean isInSlowStart() {
         if (type == ImportType.HEADLESS) {
             return false;
         }
-        for (Exporter exporter : exporters) {
-            if (exporter.isStarting()) {
+        for (ServiceExporter exporter : exporters) {
+            if (exporter.isInSlowStart()) {
                 return true;
             }
         }

@@ -1,7 +1,7 @@
 package dev.portolan.discovery;
 
-import dev.portolan.discovery.table.RecordReader;
-import dev.portolan.discovery.table.RecordWriter;
+import dev.portolan.discovery.table.PackedRecordReader;
+import dev.portolan.discovery.table.PackedRecordWriter;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,23 +10,23 @@ import java.util.List;
  * An immutable list of encoded addresses. Strings are created lazily, because DNS responses need only the bytes.
  */
 final class PackedAddresses extends PackedList<String> {
-    private PackedAddresses(int size, RecordReader packed) {
+    private PackedAddresses(int size, PackedRecordReader packed) {
         super(size, packed);
     }
 
-    static void write(List<String> addresses, RecordWriter to) {
-        to.putNumber(addresses.size());
-        addresses.forEach(address -> PackedAddress.write(address, to));
+    static void write(List<String> addresses, PackedRecordWriter writer) {
+        writer.putVarLong(addresses.size());
+        addresses.forEach(address -> AddressCodec.write(address, writer));
     }
 
-    static List<String> read(RecordReader from) {
-        int size = from.readCount();
+    static List<String> read(PackedRecordReader reader) {
+        int size = reader.readVarInt();
         if (size == 0) {
             return List.of();
         }
-        var packed = new PackedAddresses(size, from.rest());
+        var packed = new PackedAddresses(size, reader.duplicate());
         for (int i = 0; i < size; i++) {
-            PackedAddress.skip(from);
+            AddressCodec.skip(reader);
         }
         return packed;
     }
@@ -42,20 +42,20 @@ final class PackedAddresses extends PackedList<String> {
  * Returns each IP address as 4 or 16 bytes, skipping hostnames.
  */
     static List<byte[]> bytesOf(List<String> addresses) {
-        List<byte[]> all = new ArrayList<>(addresses.size());
-        if (addresses instanceof PackedAddresses own) {
-            RecordReader from = own.packed();
-            for (int i = 0; i < own.size(); i++) {
-                PackedAddress.readBytes(from, all);
+        List<byte[]> result = new ArrayList<>(addresses.size());
+        if (addresses instanceof PackedAddresses packedList) {
+            PackedRecordReader reader = packedList.newReader();
+            for (int i = 0; i < packedList.size(); i++) {
+                AddressCodec.readBytes(reader, result);
             }
         } else {
-            addresses.forEach(address -> Cidr.bytesOf(address).ifPresent(all::add));
+            addresses.forEach(address -> Cidr.parseAddress(address).ifPresent(result::add));
         }
-        return all;
+        return result;
     }
 
     @Override
-    String unpack(RecordReader from) {
-        return PackedAddress.read(from);
+    String unpack(PackedRecordReader reader) {
+        return AddressCodec.read(reader);
     }
 }

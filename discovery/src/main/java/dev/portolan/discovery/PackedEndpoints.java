@@ -1,8 +1,8 @@
 package dev.portolan.discovery;
 
-import dev.portolan.discovery.table.RecordReader;
-import dev.portolan.discovery.table.RecordWriter;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.discovery.table.PackedRecordReader;
+import dev.portolan.discovery.table.PackedRecordWriter;
+import dev.portolan.model.service.ServiceEndpoint;
 
 import java.util.List;
 import java.util.Optional;
@@ -10,59 +10,59 @@ import java.util.Optional;
 /**
  * An immutable list of encoded endpoints. They are decoded lazily, because most DNS answers need only their count.
  */
-final class PackedEndpoints extends PackedList<Endpoint> {
+final class PackedEndpoints extends PackedList<ServiceEndpoint> {
     private static final int READY = 1;
-    private static final int NAMED = 2;
+    private static final int HAS_HOSTNAME = 2;
 
-    private final int ready;
+    private final int readyCount;
 
-    private PackedEndpoints(int size, int ready, RecordReader packed) {
+    private PackedEndpoints(int size, int readyCount, PackedRecordReader packed) {
         super(size, packed);
-        this.ready = ready;
+        this.readyCount = readyCount;
     }
 
-    static void write(List<Endpoint> endpoints, RecordWriter to) {
-        to.putNumber(endpoints.size());
-        to.putNumber(endpoints.stream().filter(Endpoint::ready).count());
-        for (Endpoint endpoint : endpoints) {
-            to.putByte(
-                    (endpoint.ready() ? READY : 0) | (endpoint.hostname().isPresent() ? NAMED : 0));
-            PackedAddress.write(endpoint.address(), to);
-            endpoint.hostname().ifPresent(to::putText);
+    static void write(List<ServiceEndpoint> endpoints, PackedRecordWriter writer) {
+        writer.putVarLong(endpoints.size());
+        writer.putVarLong(endpoints.stream().filter(ServiceEndpoint::ready).count());
+        for (ServiceEndpoint endpoint : endpoints) {
+            writer.putByte(
+                    (endpoint.ready() ? READY : 0) | (endpoint.hostname().isPresent() ? HAS_HOSTNAME : 0));
+            AddressCodec.write(endpoint.address(), writer);
+            endpoint.hostname().ifPresent(writer::putString);
         }
     }
 
     /**
  * Wraps the rest of the record without decoding it. The endpoints must be the record's last field.
  */
-    static List<Endpoint> read(RecordReader from) {
-        int size = from.readCount();
-        int ready = from.readCount();
-        return size == 0 ? List.of() : new PackedEndpoints(size, ready, from.rest());
+    static List<ServiceEndpoint> read(PackedRecordReader reader) {
+        int size = reader.readVarInt();
+        int readyCount = reader.readVarInt();
+        return size == 0 ? List.of() : new PackedEndpoints(size, readyCount, reader.duplicate());
     }
 
-    static void readAddresses(RecordReader from, List<byte[]> to) {
-        int size = from.readCount();
-        var _ = from.readCount();
+    static void readAddresses(PackedRecordReader reader, List<byte[]> addresses) {
+        int size = reader.readVarInt();
+        var _ = reader.readVarInt();
         for (int i = 0; i < size; i++) {
-            int flags = from.readByte();
-            PackedAddress.readBytes(from, to);
-            if ((flags & NAMED) != 0) {
-                var _ = from.readText();
+            int flags = reader.readByte();
+            AddressCodec.readBytes(reader, addresses);
+            if ((flags & HAS_HOSTNAME) != 0) {
+                var _ = reader.readString();
             }
         }
     }
 
-    int ready() {
-        return ready;
+    int readyCount() {
+        return readyCount;
     }
 
     @Override
-    Endpoint unpack(RecordReader from) {
-        int flags = from.readByte();
-        String address = PackedAddress.read(from);
+    ServiceEndpoint unpack(PackedRecordReader reader) {
+        int flags = reader.readByte();
+        String address = AddressCodec.read(reader);
         Optional<String> hostname =
-                (flags & NAMED) == 0 ? Optional.empty() : Optional.of(from.readText());
-        return new Endpoint(address, hostname, (flags & READY) != 0);
+                (flags & HAS_HOSTNAME) == 0 ? Optional.empty() : Optional.of(reader.readString());
+        return new ServiceEndpoint(address, hostname, (flags & READY) != 0);
     }
 }

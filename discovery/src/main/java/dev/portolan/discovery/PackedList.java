@@ -1,6 +1,6 @@
 package dev.portolan.discovery;
 
-import dev.portolan.discovery.table.RecordReader;
+import dev.portolan.discovery.table.PackedRecordReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import java.util.RandomAccess;
  */
 abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
     private final int size;
-    private final RecordReader packed;
+    private final PackedRecordReader packed;
 
     /**
  * Cached without synchronization. The race is benign: all threads decode equal, immutable lists.
@@ -24,7 +24,7 @@ abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
     /**
  * @param packed a reader positioned at the first element
  */
-    PackedList(int size, RecordReader packed) {
+    PackedList(int size, PackedRecordReader packed) {
         this.size = size;
         this.packed = packed;
     }
@@ -32,23 +32,23 @@ abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
     /**
  * Decodes the next element.
  */
-    abstract T unpack(RecordReader from);
+    abstract T unpack(PackedRecordReader reader);
 
     /**
  * Returns an independent reader positioned at the first element.
  */
-    RecordReader packed() {
-        return packed.rest();
+    PackedRecordReader newReader() {
+        return packed.duplicate();
     }
 
     @Override
     public T get(int index) {
-        List<T> known = unpacked;
-        if (known == null) {
-            known = unpack();
-            unpacked = known;
+        List<T> elements = unpacked;
+        if (elements == null) {
+            elements = unpackAll();
+            unpacked = elements;
         }
-        return known.get(index);
+        return elements.get(index);
     }
 
     @Override
@@ -56,11 +56,11 @@ abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
         return size;
     }
 
-    private List<T> unpack() {
+    private List<T> unpackAll() {
         List<T> elements = new ArrayList<>(size);
-        RecordReader from = packed();
+        PackedRecordReader reader = newReader();
         for (int i = 0; i < size; i++) {
-            elements.add(unpack(from));
+            elements.add(unpack(reader));
         }
         return List.copyOf(elements);
     }

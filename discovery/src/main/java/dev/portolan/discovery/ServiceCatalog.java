@@ -6,7 +6,7 @@ import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.GlobalName;
 
 import java.time.Instant;
@@ -28,56 +28,56 @@ public final class ServiceCatalog {
     /**
  * A spillover threshold that no load reaches.
  */
-    public static final int NEVER_OVERLOADED = Preference.NEVER_OVERLOADED;
+    public static final int NEVER_OVERLOADED = RoutingPreference.NEVER_OVERLOADED;
 
     public static final ServiceCatalog EMPTY =
             new ServiceCatalog(
                     Revision.ZERO,
                     ServiceTable.EMPTY,
-                    MemberView.NONE,
+                    MemberRoutingView.NONE,
                     GlobalNames.NONE,
                     List.of());
 
     private final Revision revision;
     private final ServiceTable services;
-    private final MemberView members;
+    private final MemberRoutingView members;
     private final GlobalNames globalNames;
-    private final List<StoredObject> others;
+    private final List<StoredObject> nonServiceObjects;
 
     /**
  * A result of a reverse lookup.
  * @param endpoint the endpoint of a headless service; empty for an import IP
  * @param member the cluster that the address belongs to; an import IP is valid only inside it
  */
-    public record Pointer(
+    public record PtrTarget(
             ServiceName service, Optional<ClusterEndpoint> endpoint, ClusterName member) {}
 
     /**
- * @param others the stored objects from which {@code members} and {@code globalNames} were built
+ * @param nonServiceObjects the stored objects from which {@code members} and {@code globalNames} were built
  */
     ServiceCatalog(
             Revision revision,
             ServiceTable services,
-            MemberView members,
+            MemberRoutingView members,
             GlobalNames globalNames,
-            List<StoredObject> others) {
+            List<StoredObject> nonServiceObjects) {
         this.revision = revision;
         this.services = services;
         this.members = members;
         this.globalNames = globalNames;
-        this.others = others;
+        this.nonServiceObjects = nonServiceObjects;
     }
 
-    ServiceCatalog with(ServiceTable other) {
-        return new ServiceCatalog(revision, other, members, globalNames, others);
+    ServiceCatalog withServices(ServiceTable table) {
+        return new ServiceCatalog(revision, table, members, globalNames, nonServiceObjects);
     }
 
     ServiceTable services() {
         return services;
     }
 
-    List<StoredObject> others() {
-        return others;
+    List<StoredObject> nonServiceObjects() {
+        return nonServiceObjects;
     }
 
     /**
@@ -88,7 +88,7 @@ public final class ServiceCatalog {
             List<ImportedService> services,
             ClientNetworks networks,
             LatencyMatrix latency) {
-        return of(revision, services, networks, Paths.open(latency), SlowStart.NONE, Instant.MAX);
+        return of(revision, services, networks, NetworkPaths.allReachable(latency), SlowStart.NONE, Instant.MAX);
     }
 
     /**
@@ -98,22 +98,22 @@ public final class ServiceCatalog {
             Revision revision,
             List<ImportedService> services,
             ClientNetworks networks,
-            Paths paths,
+            NetworkPaths paths,
             SlowStart slowStart,
-            Instant at) {
-        var fold = new ServiceFold(ServiceTable.EMPTY);
-        Map<ClusterName, Availability> availability = new HashMap<>();
+            Instant now) {
+        var builder = new ServiceTableBuilder(ServiceTable.EMPTY);
+        Map<ClusterName, MemberAvailability> availability = new HashMap<>();
         for (ImportedService service : services) {
-            fold.export(service.name(), Instant.EPOCH, revision);
-            for (Report report : Report.of(service)) {
-                fold.report(service.name(), report, revision);
+            builder.putExport(service.name(), Instant.EPOCH, revision);
+            for (MemberServiceReport report : MemberServiceReport.of(service)) {
+                builder.putReport(service.name(), report, revision);
             }
-            service.exporters().forEach(one -> availability.put(one.cluster(), one.member()));
+            service.exporters().forEach(exporter -> availability.put(exporter.cluster(), exporter.availability()));
         }
         return new ServiceCatalog(
                 revision,
-                fold.build(),
-                new MemberView(availability, networks, paths, slowStart, at),
+                builder.build(),
+                new MemberRoutingView(availability, networks, paths, slowStart, now),
                 GlobalNames.NONE,
                 List.of());
     }
@@ -142,51 +142,51 @@ public final class ServiceCatalog {
     /**
  * Visits every service, in no particular order.
  */
-    public void forEach(Consumer<ImportedService> use) {
-        services.forEachName(name -> find(name).ifPresent(use));
+    public void forEach(Consumer<ImportedService> action) {
+        services.forEachName(name -> find(name).ifPresent(action));
     }
 
     /**
- * Returns the revision of a service's last change, or 0 if it is unknown. Among {@link #isAkinTo compatible} catalogs, the same revision means the same answers.
+ * Returns the revision of a service's last change, or 0 if it is unknown. Among {@link #isCacheCompatibleWith compatible} catalogs, the same revision means the same answers.
  */
-    public long changed(ServiceName name) {
-        return services.changed(name);
+    public long lastChangeRevision(ServiceName name) {
+        return services.lastChangeRevision(name);
     }
 
     /**
- * Returns true if a service is certainly unchanged since a {@link #isAkinTo compatible} catalog of that revision. Cheaper than {@link #changed}, but a hash collision can yield false for an unchanged service.
+ * Returns true if a service is certainly unchanged since a {@link #isCacheCompatibleWith compatible} catalog of that revision. Cheaper than {@link #lastChangeRevision}, but a hash collision can yield false for an unchanged service.
  */
-    public boolean isSameSince(ServiceName name, long revision) {
-        return isSameSince(part(name), revision);
+    public boolean isUnchangedSince(ServiceName name, long revision) {
+        return isUnchangedSince(bucketOf(name), revision);
     }
 
     /**
- * Returns a service's hash bucket for {@link #isSameSince(int, long)}.
+ * Returns a service's hash bucket for {@link #isUnchangedSince(int, long)}.
  */
-    public static int part(ServiceName name) {
-        return ChangeMarks.part(name);
+    public static int bucketOf(ServiceName name) {
+        return ServiceChangeTracker.bucketOf(name);
     }
 
     /**
  * Returns true if no service in the bucket has changed after the revision.
  */
-    public boolean isSameSince(int part, long revision) {
-        return services.marks().isSameSince(part, revision);
+    public boolean isUnchangedSince(int bucket, long revision) {
+        return services.changeTracker().isUnchangedSince(bucket, revision);
     }
 
     /**
  * Returns true if both catalogs come from the same builder and have the same member state, so that cached answers for unchanged services stay valid.
  */
     @SuppressWarnings("ReferenceEquality") // a tracker sees only the changes of its own builder
-    public boolean isAkinTo(ServiceCatalog other) {
-        return services.marks().equals(other.services.marks()) && members.equals(other.members);
+    public boolean isCacheCompatibleWith(ServiceCatalog other) {
+        return services.changeTracker().equals(other.services.changeTracker()) && members.equals(other.members);
     }
 
     /**
- * Returns true if slow start may make answers depend on {@link Preference#turn}.
+ * Returns true if slow start may make answers depend on {@link RoutingPreference#slot}.
  */
-    public boolean isAnybodyStarting() {
-        return members.isAnybodyStarting();
+    public boolean isSlowStartActive() {
+        return members.isSlowStartActive();
     }
 
     /**
@@ -206,7 +206,7 @@ public final class ServiceCatalog {
     /**
  * Returns the member network that contains a client address, if any.
  */
-    public Optional<ClientNetworks.Found> locate(byte[] address) {
+    public Optional<ClientNetworks.Match> locate(byte[] address) {
         return members.networks().locate(address);
     }
 
@@ -216,36 +216,36 @@ public final class ServiceCatalog {
  * <p>A headless service resolves to its ready endpoints. For other services, a client inside a member gets the local import IP, if one is allocated. All other clients get the exporters' gateways, best first.
  */
     public Optional<ServiceAnswer> resolve(ServiceName name, ClientLocation client) {
-        return resolve(name, client, Preference.ANY);
+        return resolve(name, client, RoutingPreference.ANY);
     }
 
     /**
  * Resolves a service with the routing parameters of one query.
  */
     public Optional<ServiceAnswer> resolve(
-            ServiceName name, ClientLocation client, Preference preference) {
+            ServiceName name, ClientLocation client, RoutingPreference preference) {
         return find(name).map(service -> answer(service, client, preference));
     }
 
     /**
  * Returns a service's exporters, evaluated for a client, best first.
  */
-    public List<EndpointPicker.Candidate> candidates(
-            ImportedService service, ClientLocation client, Preference preference) {
-        return EndpointPicker.order(service, client.origin(), members.paths(), preference);
+    public List<ExporterSelector.Candidate> candidates(
+            ImportedService service, ClientLocation client, RoutingPreference preference) {
+        return ExporterSelector.order(service, client.origin(), members.paths(), preference);
     }
 
     /**
  * Returns the exporters that a GlobalName allows, evaluated for a client, best first.
  */
-    public List<EndpointPicker.Candidate> candidates(
-            GlobalName name, ClientLocation client, Preference preference) {
+    public List<ExporterSelector.Candidate> candidates(
+            GlobalName name, ClientLocation client, RoutingPreference preference) {
         Set<ClusterName> members =
                 name.spec().members().stream()
                         .map(GlobalName.Member::cluster)
                         .collect(Collectors.toSet());
         return find(new ServiceName(name.namespace(), name.spec().service()))
-                .map(service -> members.isEmpty() ? service : service.only(members))
+                .map(service -> members.isEmpty() ? service : service.restrictedTo(members))
                 .map(service -> candidates(service, client, preference))
                 .orElse(List.of());
     }
@@ -253,54 +253,54 @@ public final class ServiceCatalog {
     /**
  * Returns the PTR targets of an address that the client may see: imports in its own cluster, and endpoints of headless services.
  */
-    public List<Pointer> pointers(byte[] address, ClientLocation client) {
-        List<Pointer> visible = new ArrayList<>();
-        for (ImportedService service : services.behind(address, members)) {
+    public List<PtrTarget> reverseLookup(byte[] address, ClientLocation client) {
+        List<PtrTarget> visible = new ArrayList<>();
+        for (ImportedService service : services.findByAddress(address, members)) {
             if (service.type() == ImportType.HEADLESS) {
-                for (Exporter exporter : service.exporters()) {
+                for (ServiceExporter exporter : service.exporters()) {
                     for (ClusterEndpoint endpoint : readyEndpoints(exporter)) {
-                        if (isAddress(endpoint.address(), address)) {
+                        if (isSameAddress(endpoint.address(), address)) {
                             visible.add(
-                                    new Pointer(
+                                    new PtrTarget(
                                             service.name(),
                                             Optional.of(endpoint),
                                             exporter.cluster()));
                         }
                     }
                 }
-            } else if (client instanceof ClientLocation.InMember in
-                    && service.importIps(in.member()).stream()
-                            .anyMatch(ip -> isAddress(ip, address))) {
-                visible.add(new Pointer(service.name(), Optional.empty(), in.member()));
+            } else if (client instanceof ClientLocation.InMember inMember
+                    && service.importIps(inMember.member()).stream()
+                            .anyMatch(ip -> isSameAddress(ip, address))) {
+                visible.add(new PtrTarget(service.name(), Optional.empty(), inMember.member()));
             }
         }
         return visible;
     }
 
-    private static boolean isAddress(String text, byte[] address) {
-        return Cidr.bytesOf(text).filter(bytes -> Arrays.equals(bytes, address)).isPresent();
+    private static boolean isSameAddress(String text, byte[] address) {
+        return Cidr.parseAddress(text).filter(bytes -> Arrays.equals(bytes, address)).isPresent();
     }
 
     private ServiceAnswer answer(
-            ImportedService service, ClientLocation client, Preference preference) {
+            ImportedService service, ClientLocation client, RoutingPreference preference) {
         if (service.type() == ImportType.HEADLESS) {
-            ImportedService reachable = reachable(service, client);
+            ImportedService reachable = asSeenFrom(service, client);
             return new ServiceAnswer.Endpoints(
-                    reachable, readyEndpoints(reachable, client, preference.ofAll()));
+                    reachable, readyEndpoints(reachable, client, preference.forAllEndpoints()));
         }
-        if (client instanceof ClientLocation.InMember in && !service.answerGateways()) {
-            List<String> addresses = service.importIps(in.member());
+        if (client instanceof ClientLocation.InMember inMember && !service.answerGateways()) {
+            List<String> addresses = service.importIps(inMember.member());
             if (!addresses.isEmpty()) {
                 return new ServiceAnswer.Addresses(service, addresses);
             }
         }
-        List<EndpointPicker.Candidate> candidates = candidates(service, client, preference);
+        List<ExporterSelector.Candidate> candidates = candidates(service, client, preference);
         if (candidates.size() == 1 && candidates.getFirst().chosen()) {
             return new ServiceAnswer.Addresses(
                     service, candidates.getFirst().exporter().gatewayAddresses());
         }
         List<String> gateways = new ArrayList<>();
-        for (EndpointPicker.Candidate candidate : candidates) {
+        for (ExporterSelector.Candidate candidate : candidates) {
             if (candidate.chosen()) {
                 gateways.addAll(candidate.exporter().gatewayAddresses());
             }
@@ -311,25 +311,25 @@ public final class ServiceCatalog {
     /**
  * For a client inside a member, replaces pods in other pod networks with their gateways.
  */
-    private ImportedService reachable(ImportedService service, ClientLocation client) {
-        return client instanceof ClientLocation.InMember in
-                ? service.with(exporter ->
-                        members.paths().isFlat(in.member(), exporter.cluster())
+    private ImportedService asSeenFrom(ImportedService service, ClientLocation client) {
+        return client instanceof ClientLocation.InMember inMember
+                ? service.mapExporters(exporter ->
+                        members.paths().sharePodNetwork(inMember.member(), exporter.cluster())
                                 ? exporter
                                 : exporter.behindGateway())
                 : service;
     }
 
     private List<ClusterEndpoint> readyEndpoints(
-            ImportedService service, ClientLocation client, Preference preference) {
+            ImportedService service, ClientLocation client, RoutingPreference preference) {
         List<ClusterEndpoint> ready = new ArrayList<>();
         int rank = 0;
-        OptionalDouble before = OptionalDouble.empty();
-        for (EndpointPicker.Candidate candidate : candidates(service, client, preference)) {
+        OptionalDouble previousLatency = OptionalDouble.empty();
+        for (ExporterSelector.Candidate candidate : candidates(service, client, preference)) {
             if (candidate.chosen()) {
-                OptionalDouble distance = candidate.distanceMillis();
-                rank += before.isPresent() && !distance.equals(before) ? 1 : 0;
-                before = distance;
+                OptionalDouble latency = candidate.latencyMillis();
+                rank += previousLatency.isPresent() && !latency.equals(previousLatency) ? 1 : 0;
+                previousLatency = latency;
                 addReady(candidate.exporter(), rank, ready);
             }
         }
@@ -339,16 +339,16 @@ public final class ServiceCatalog {
     /**
  * Returns an exporter's ready endpoints, whether or not the service is headless.
  */
-    public static List<ClusterEndpoint> readyEndpoints(Exporter exporter) {
+    public static List<ClusterEndpoint> readyEndpoints(ServiceExporter exporter) {
         List<ClusterEndpoint> ready = new ArrayList<>();
         addReady(exporter, 0, ready);
         return ready;
     }
 
-    private static void addReady(Exporter exporter, int rank, List<ClusterEndpoint> to) {
-        for (Endpoint endpoint : exporter.endpoints()) {
+    private static void addReady(ServiceExporter exporter, int rank, List<ClusterEndpoint> endpoints) {
+        for (ServiceEndpoint endpoint : exporter.endpoints()) {
             if (endpoint.ready()) {
-                to.add(
+                endpoints.add(
                         new ClusterEndpoint(
                                 exporter.cluster(), endpoint, rank, exporter.endpointPorts()));
             }

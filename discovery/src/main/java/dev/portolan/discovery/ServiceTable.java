@@ -1,6 +1,6 @@
 package dev.portolan.discovery;
 
-import dev.portolan.discovery.table.RecordReader;
+import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -25,25 +25,25 @@ import java.util.function.Consumer;
  * <pre>
  * key:   namespace, name
  * value: revision of the last change, export time,
- *        then for each member: cluster index, length, {@link Report}
+ *        then for each member: cluster index, length, {@link MemberServiceReport}
  * </pre>
  * 
- * @param marks shared by all tables of one builder, so it also reflects later changes
- * @param pointers maps addresses to services; see {@link PointerFold}
+ * @param changeTracker shared by all tables of one builder, so it also reflects later changes
+ * @param reverseIndex maps addresses to services; see {@link ReverseIndexBuilder}
  * @param size the number of services with at least one exporter
  * @param clusters cluster names by the index that records use
  * @param namespaces the namespaces that have a service with an exporter
  */
 record ServiceTable(
-        ChangeMarks marks,
+        ServiceChangeTracker changeTracker,
         RecordTable services,
-        RecordTable pointers,
+        RecordTable reverseIndex,
         int size,
         List<ClusterName> clusters,
         Set<Namespace> namespaces) {
     static final ServiceTable EMPTY =
             new ServiceTable(
-                    new ChangeMarks(),
+                    new ServiceChangeTracker(),
                     RecordTable.EMPTY,
                     RecordTable.EMPTY,
                     0,
@@ -75,52 +75,52 @@ record ServiceTable(
     /**
  * Encodes the creation time of a federation-wide export as a positive number; 0 is reserved for no export.
  */
-    static long exported(Instant since) {
+    static long encodeExportTime(Instant since) {
         return 1 + Math.max(0, since.toEpochMilli());
     }
 
-    private static Optional<Instant> readExported(RecordReader record) {
-        long written = record.readNumber();
-        return written == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(written - 1));
+    private static Optional<Instant> readExportTime(PackedRecordReader record) {
+        long encoded = record.readVarLong();
+        return encoded == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(encoded - 1));
     }
 
-    private static ServiceName readKey(RecordReader from) {
-        String namespace = readPart(from);
-        return ServiceName.of(namespace, readPart(from));
+    private static ServiceName readKey(PackedRecordReader reader) {
+        String namespace = readKeyPart(reader);
+        return ServiceName.of(namespace, readKeyPart(reader));
     }
 
-    private static String readPart(RecordReader from) {
-        return new String(from.readBytes(from.readByte() & 0xff), StandardCharsets.UTF_8);
+    private static String readKeyPart(PackedRecordReader reader) {
+        return new String(reader.readBytes(reader.readByte() & 0xff), StandardCharsets.UTF_8);
     }
 
-    Optional<ImportedService> find(ServiceName name, MemberView members) {
-        RecordReader found = services.find(key(name));
-        return found == null ? Optional.empty() : service(name, found, members);
+    Optional<ImportedService> find(ServiceName name, MemberRoutingView members) {
+        PackedRecordReader found = services.find(key(name));
+        return found == null ? Optional.empty() : decodeService(name, found, members);
     }
 
     /**
  * Returns the revision of a service's last change, or 0 if it is unknown.
  */
-    long changed(ServiceName name) {
-        RecordReader found = services.find(key(name));
-        return found == null ? 0 : found.readNumber();
+    long lastChangeRevision(ServiceName name) {
+        PackedRecordReader found = services.find(key(name));
+        return found == null ? 0 : found.readVarLong();
     }
 
     /**
  * Visits the name of every service that has an exporter, in no particular order.
  */
-    void forEachName(Consumer<ServiceName> use) {
+    void forEachName(Consumer<ServiceName> action) {
         services.forEach(record -> {
             ServiceName name = readKey(record);
             skipRevision(record);
-            boolean everywhere = record.readNumber() != 0;
+            boolean exportedByFederation = record.readVarLong() != 0;
             boolean hasExporter = false;
             while (!hasExporter && record.hasMore()) {
-                var _ = record.readCount();
-                hasExporter = Report.isExported(record.readBytes(record.readCount()), everywhere);
+                var _ = record.readVarInt();
+                hasExporter = MemberServiceReport.isExported(record.readBytes(record.readVarInt()), exportedByFederation);
             }
             if (hasExporter) {
-                use.accept(name);
+                action.accept(name);
             }
         });
     }
@@ -128,30 +128,30 @@ record ServiceTable(
     /**
  * Returns the services whose reports contain the address, including endpoints that are not ready.
  */
-    List<ImportedService> behind(byte[] address, MemberView members) {
-        List<ImportedService> behind = new ArrayList<>();
-        for (int hash : PointerFold.find(pointers, address)) {
-            for (RecordReader record : services.withHash(hash)) {
-                service(readKey(record), record, members).ifPresent(behind::add);
+    List<ImportedService> findByAddress(byte[] address, MemberRoutingView members) {
+        List<ImportedService> matches = new ArrayList<>();
+        for (int hash : ReverseIndexBuilder.find(reverseIndex, address)) {
+            for (PackedRecordReader record : services.findByHash(hash)) {
+                decodeService(readKey(record), record, members).ifPresent(matches::add);
             }
         }
-        return behind;
+        return matches;
     }
 
-    static void skipRevision(RecordReader record) {
-        var _ = record.readNumber();
+    static void skipRevision(PackedRecordReader record) {
+        var _ = record.readVarLong();
     }
 
-    private Optional<ImportedService> service(
-            ServiceName name, RecordReader record, MemberView members) {
+    private Optional<ImportedService> decodeService(
+            ServiceName name, PackedRecordReader record, MemberRoutingView members) {
         skipRevision(record);
-        Optional<Instant> everywhere = readExported(record);
-        List<Report> exporting = new ArrayList<>(2);
+        Optional<Instant> federationExportedAt = readExportTime(record);
+        List<MemberServiceReport> exporting = new ArrayList<>(2);
         Map<ClusterName, List<String>> importIps = Map.of();
         while (record.hasMore()) {
-            ClusterName cluster = clusters.get(record.readCount());
-            Report report = Report.read(cluster, record.slice(record.readCount()));
-            if (report.exportedSince(everywhere).isPresent()) {
+            ClusterName cluster = clusters.get(record.readVarInt());
+            MemberServiceReport report = MemberServiceReport.read(cluster, record.slice(record.readVarInt()));
+            if (report.exportedSince(federationExportedAt).isPresent()) {
                 exporting.add(report);
             }
             if (!report.importIps().isEmpty()) {
@@ -161,43 +161,43 @@ record ServiceTable(
         }
         return exporting.isEmpty()
                 ? Optional.empty()
-                : Optional.of(imported(name, everywhere, exporting, importIps, members));
+                : Optional.of(merge(name, federationExportedAt, exporting, importIps, members));
     }
 
-    private static ImportedService imported(
+    private static ImportedService merge(
             ServiceName name,
-            Optional<Instant> everywhere,
-            List<Report> exporting,
+            Optional<Instant> federationExportedAt,
+            List<MemberServiceReport> exporting,
             Map<ClusterName, List<String>> importIps,
-            MemberView members) {
-        ExportConflicts.Resolution resolution = resolve(name, everywhere, exporting);
-        List<Report> served =
+            MemberRoutingView members) {
+        ExportConflicts.Resolution resolution = resolveConflicts(name, federationExportedAt, exporting);
+        List<MemberServiceReport> served =
                 resolution.conflicts().isEmpty()
                         ? exporting
                         : exporting.stream()
                                 .filter(report -> !resolution.excludes(report.cluster()))
                                 .filter(report -> !resolution.lostEveryPort(report.ports()))
                                 .toList();
-        Exporter[] exporters = new Exporter[served.size()];
-        boolean gateways = false;
+        ServiceExporter[] exporters = new ServiceExporter[served.size()];
+        boolean answerGateways = false;
         for (int i = 0; i < exporters.length; i++) {
-            Report report = served.get(i);
+            MemberServiceReport report = served.get(i);
             exporters[i] =
-                    new Exporter(
+                    new ServiceExporter(
                             report.cluster(),
                             members.availability(report.cluster()),
                             report.ports(),
                             report.gatewayAddresses(),
                             report.endpoints(),
-                            members.share(report, served),
+                            members.shareTenths(report, served),
                             report.drained(),
                             report.endpointPorts(resolution));
-            gateways |= report.gateways();
+            answerGateways |= report.answerGateways();
         }
         return new ImportedService(
                 name,
                 ImportType.of(resolution.headless()),
-                gateways,
+                answerGateways,
                 resolution.ports(),
                 List.of(exporters),
                 importIps,
@@ -207,12 +207,12 @@ record ServiceTable(
     /**
  * Resolves conflicts between exports, with a fast path for the usual case that all agree.
  */
-    private static ExportConflicts.Resolution resolve(
-            ServiceName name, Optional<Instant> everywhere, List<Report> exporting) {
-        Report first = exporting.getFirst();
+    private static ExportConflicts.Resolution resolveConflicts(
+            ServiceName name, Optional<Instant> federationExportedAt, List<MemberServiceReport> exporting) {
+        MemberServiceReport first = exporting.getFirst();
         boolean agreed = true;
         for (int i = 1; agreed && i < exporting.size(); i++) {
-            agreed = first.servesTheSame(exporting.get(i));
+            agreed = first.agreesWith(exporting.get(i));
         }
         if (agreed) {
             return new ExportConflicts.Resolution(
@@ -227,8 +227,8 @@ record ServiceTable(
                 exporting.stream()
                         .flatMap(report ->
                                 report
-                                        .exportedSince(everywhere)
-                                        .map(age -> report.export(name.name(), age))
+                                        .exportedSince(federationExportedAt)
+                                        .map(exportTime -> report.toExport(name.name(), exportTime))
                                         .stream())
                         .toList());
     }

@@ -37,25 +37,25 @@ class CatalogBuilderTest {
     @Test
     void aStartTimeInTheFutureDoesNotFreezeOtherMembers() {
         builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
-        Instant back = Instant.parse("2026-01-02T00:00:00Z");
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, serving("fra"));
-        put(ResourceType.MEMBER_SERVICES, serving("dub"));
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, member("dub", "True", back));
+        Instant recoveredAt = Instant.parse("2026-01-02T00:00:00Z");
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, readyServiceJson("fra"));
+        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
         put(
                 ResourceType.MEMBER_CLUSTERS,
-                member("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
-        assertThat(shares(back)).containsExactly(1, SlowStart.FULL);
-        assertThat(shares(back.plusSeconds(90))).containsExactly(SlowStart.FULL, SlowStart.FULL);
+                memberJson("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
+        assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(90))).containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
     }
 
     @Test
     void aServiceNeedsAnExportAndAMemberThatHasIt() {
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         assertThat(build().find(CART)).isEmpty();
 
-        put(ResourceType.SERVICE_EXPORTS, export());
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         assertThat(build().find(CART)).isPresent();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
@@ -64,25 +64,25 @@ class CatalogBuilderTest {
 
     @Test
     void aMemberThatOnlyImportsIsNoExporter() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, service("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"importIps\":[\"10.41.0.7\"]"));
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
 
         ImportedService cart = build().find(CART).orElseThrow();
 
         assertThat(cart.exporters())
-                .extracting(Exporter::cluster)
+                .extracting(ServiceExporter::cluster)
                 .containsExactly(new ClusterName("dub"));
         assertThat(cart.importIps(new ClusterName("fra"))).containsExactly("10.41.0.7");
     }
 
     @Test
-    void addressesComeBackAsTheyWereWrittenAndAsRecordsCarryThem() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
+    void preservesAddressTextAndConvertsIpsToBytes() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
         put(
                 ResourceType.MEMBER_SERVICES,
-                service(
+                memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],"
                             + "\"endpoints\":[{\"address\":\"10.141.0.1\",\"ready\":true}],"
@@ -101,54 +101,54 @@ class CatalogBuilderTest {
     }
 
     @Test
-    void aMembersReadinessReachesItsServices() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
-        assertThat(build().find(CART).orElseThrow().exporters().getFirst().member().ready())
+    void exporterReadinessFollowsItsMember() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isTrue();
 
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "False"));
-        assertThat(build().find(CART).orElseThrow().exporters().getFirst().member().ready())
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "False"));
+        assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isFalse();
 
         builder.remove(
                 ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "fra"), new Revision(++revision));
-        assertThat(build().find(CART).orElseThrow().exporters().getFirst().member().ready())
+        assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isFalse();
     }
 
     @Test
-    void aReportThatIsRemovedTakesItsExporterAlong() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
-        put(ResourceType.MEMBER_SERVICES, service("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+    void removingAReportRemovesItsExporter() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         builder.remove(key(ResourceType.MEMBER_SERVICES, "cart.fra"), new Revision(++revision));
 
         assertThat(build().find(CART).orElseThrow().exporters())
-                .extracting(Exporter::cluster)
+                .extracting(ServiceExporter::cluster)
                 .containsExactly(new ClusterName("dub"));
     }
 
     @Test
-    void whatCannotBeReadChangesNothing() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+    void malformedObjectKeepsThePreviousVersion() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
 
         assertThatThrownBy(
-                        () -> put(ResourceType.MEMBER_SERVICES, service("fra", "\"endpoints\":7")))
+                        () -> put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"endpoints\":7")))
                 .isInstanceOf(DocumentException.class);
 
         assertThat(build().find(CART).orElseThrow().exporters()).hasSize(1);
     }
 
     @Test
-    void aCatalogueStaysAsItWasWhenTheBuilderGoesOn() {
-        put(ResourceType.SERVICE_EXPORTS, export());
+    void builtCatalogIsUnaffectedByLaterChanges() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
                 ResourceType.MEMBER_SERVICES,
-                service("fra", "\"importIps\":[\"10.41.0.7\"],\"clusterIps\":[\"10.41.0.9\"]"));
+                memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"],\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
@@ -160,76 +160,76 @@ class CatalogBuilderTest {
     }
 
     @Test
-    void aMemberExportsByItselfWhatTheFederationDoesNot() {
+    void localExportWorksWithoutAFederationWideExport() {
         put(
                 ResourceType.MEMBER_SERVICES,
-                service(
+                memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],\"exportedAt\":\"2026-01-01T00:00:00Z\""));
-        put(ResourceType.MEMBER_SERVICES, service("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         assertThat(build().find(CART).orElseThrow().exporters())
-                .extracting(Exporter::cluster)
+                .extracting(ServiceExporter::cluster)
                 .containsExactly(new ClusterName("fra"));
 
-        put(ResourceType.SERVICE_EXPORTS, export());
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         assertThat(build().find(CART).orElseThrow().exporters()).hasSize(2);
     }
 
     @Test
-    void theOldestExportWinsWhoeverWasSeenFirst() {
+    void oldestExportWinsRegardlessOfArrivalOrder() {
         String exported = "\"exportedAt\":\"2026-01-0%dT00:00:00Z\"";
         put(
                 ResourceType.MEMBER_SERVICES,
-                service("fra", "\"clusterIps\":[\"10.41.0.9\"]," + exported.formatted(2)));
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]," + exported.formatted(2)));
         put(
                 ResourceType.MEMBER_SERVICES,
-                service("dub", "\"headless\":true," + exported.formatted(1)));
+                memberServiceJson("dub", "\"headless\":true," + exported.formatted(1)));
 
         ImportedService cart = build().find(CART).orElseThrow();
 
         assertThat(cart.type()).isEqualTo(ImportType.HEADLESS);
         assertThat(cart.exporters())
-                .extracting(Exporter::cluster)
+                .extracting(ServiceExporter::cluster)
                 .containsExactly(new ClusterName("dub"));
     }
 
     @Test
-    void whoComesBackGetsItsShareStepByStep() {
-        var slow = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
-        builder = slow;
-        Instant back = Instant.parse("2026-01-02T00:00:00Z");
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, serving("fra"));
-        put(ResourceType.MEMBER_SERVICES, serving("dub"));
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, member("dub", "True", back));
+    void recoveredMemberRegainsTrafficInSteps() {
+        var slowStartBuilder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
+        builder = slowStartBuilder;
+        Instant recoveredAt = Instant.parse("2026-01-02T00:00:00Z");
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, readyServiceJson("fra"));
+        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
 
-        assertThat(shares(back)).containsExactly(1, SlowStart.FULL);
-        assertThat(slow.nextStep()).contains(back.plusSeconds(10));
-        assertThat(shares(back.plusSeconds(9))).as("before the first step ends").containsExactly(1, SlowStart.FULL);
-        assertThat(shares(back.plusSeconds(10))).containsExactly(2, SlowStart.FULL);
-        assertThat(shares(back.plusSeconds(55))).containsExactly(6, SlowStart.FULL);
-        assertThat(slow.nextStep()).contains(back.plusSeconds(60));
-        assertThat(shares(back.plusSeconds(90))).containsExactly(SlowStart.FULL, SlowStart.FULL);
-        assertThat(slow.nextStep()).isEmpty();
+        assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
+        assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(10));
+        assertThat(shares(recoveredAt.plusSeconds(9))).as("before the first step ends").containsExactly(1, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(10))).containsExactly(2, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(55))).containsExactly(6, SlowStart.FULL_SHARE);
+        assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(60));
+        assertThat(shares(recoveredAt.plusSeconds(90))).containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
+        assertThat(slowStartBuilder.nextRebuildAt()).isEmpty();
     }
 
     @Test
-    void whatCannotBeReachedFromAMemberIsKnown() {
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, serving("dub"));
+    void marksExporterUnreachableFromTheClientsMember() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
         put(
                 ResourceType.MEMBER_CLUSTERS,
-                member("fra", "True")
+                memberJson("fra", "True")
                         .replace("\"status\":{", "\"status\":{\"unreachable\":[\"dub\"],"));
-        put(ResourceType.MEMBER_CLUSTERS, member("dub", "True"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True"));
 
         ServiceCatalog catalog = build();
 
-        assertThat(catalog.candidates(catalog.find(CART).orElseThrow(), IN_FRA, Preference.ANY))
-                .extracting(EndpointPicker.Candidate::standing)
-                .containsExactly(EndpointPicker.Standing.UNREACHABLE);
+        assertThat(catalog.candidates(catalog.find(CART).orElseThrow(), IN_FRA, RoutingPreference.ANY))
+                .extracting(ExporterSelector.Candidate::tier)
+                .containsExactly(ExporterSelector.HealthTier.UNREACHABLE);
     }
 
     private List<Integer> shares(Instant now) {
@@ -239,12 +239,12 @@ class CatalogBuilderTest {
                 .orElseThrow()
                 .exporters()
                 .stream()
-                .map(Exporter::share)
+                .map(ServiceExporter::shareTenths)
                 .toList();
     }
 
-    private static String serving(String cluster) {
-        return service(
+    private static String readyServiceJson(String cluster) {
+        return memberServiceJson(
                 cluster,
                 "\"clusterIps\":[\"10.41.0.9\"],\"endpoints\":[{\"address\":\"10.1.0.1\",\"ready\":true}]");
     }
@@ -254,27 +254,27 @@ class CatalogBuilderTest {
  */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void anOlderChangeNeverTakesThePlaceOfANewerOne(long seed) {
+    void olderChangeNeverOverwritesANewerOne(long seed) {
         Random random = new Random(seed);
-        put(ResourceType.SERVICE_EXPORTS, export());
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         build();
         Map<String, List<String>> expected = new TreeMap<>();
         List<Runnable> changes = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             String cluster = List.of("fra", "dub", "tyo").get(random.nextInt(3));
-            Revision at = new Revision(++revision);
+            Revision changeRevision = new Revision(++revision);
             if (random.nextInt(4) == 0) {
                 expected.remove(cluster);
                 ResourceKey key = key(ResourceType.MEMBER_SERVICES, "cart." + cluster);
-                changes.add(() -> builder.remove(key, at));
+                changes.add(() -> builder.remove(key, changeRevision));
             } else {
                 String address = "10.9.0." + i;
                 expected.put(cluster, List.of(address));
                 Document content =
                         Document.parse(
-                                service(cluster, "\"gatewayAddresses\":[\"" + address + "\"]"));
+                                memberServiceJson(cluster, "\"gatewayAddresses\":[\"" + address + "\"]"));
                 ResourceKey key = key(ResourceType.MEMBER_SERVICES, content.name());
-                changes.add(() -> builder.put(new StoredObject(key, at, at, content)));
+                changes.add(() -> builder.put(new StoredObject(key, changeRevision, changeRevision, content)));
             }
         }
         Collections.shuffle(changes, random);
@@ -283,9 +283,9 @@ class CatalogBuilderTest {
         ServiceCatalog catalog = build();
         changes.forEach(Runnable::run);
 
-        for (ServiceCatalog one : List.of(catalog, build())) {
+        for (ServiceCatalog snapshot : List.of(catalog, build())) {
             Map<String, List<String>> found = new TreeMap<>();
-            one.find(CART)
+            snapshot.find(CART)
                     .ifPresent(cart ->
                             cart.exporters()
                                     .forEach(member ->
@@ -297,68 +297,68 @@ class CatalogBuilderTest {
     }
 
     @Test
-    void namesBehindAnAddressComeAndGoWithIt() {
-        put(ResourceType.SERVICE_EXPORTS, export());
+    void reverseLookupFollowsEndpointChanges() {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         String endpoints = "\"headless\":true,\"endpoints\":[{\"address\":\"%s\",\"ready\":%s}]";
-        put(ResourceType.MEMBER_SERVICES, service("fra", endpoints.formatted("10.1.0.1", true)));
-        put(ResourceType.MEMBER_SERVICES, service("dub", endpoints.formatted("10.1.0.1", true)));
-        assertThat(membersBehind("10.1.0.1")).containsExactly("dub", "fra");
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
+        assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub", "fra");
 
-        put(ResourceType.MEMBER_SERVICES, service("fra", endpoints.formatted("2001:DB8::1", true)));
-        assertThat(membersBehind("10.1.0.1")).containsExactly("dub");
-        assertThat(membersBehind("2001:db8:0::1")).containsExactly("fra");
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
+        assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub");
+        assertThat(reverseLookupMembers("2001:db8:0::1")).containsExactly("fra");
 
-        put(ResourceType.MEMBER_SERVICES, service("dub", endpoints.formatted("10.1.0.1", false)));
-        assertThat(membersBehind("10.1.0.1")).isEmpty();
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
+        assertThat(reverseLookupMembers("10.1.0.1")).isEmpty();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
-        assertThat(membersBehind("2001:db8::1")).isEmpty();
+        assertThat(reverseLookupMembers("2001:db8::1")).isEmpty();
     }
 
     @Test
-    void aChangeOfOneServiceLeavesTheOthersAsTheyWere() {
+    void changingOneServiceDoesNotInvalidateOthers() {
         ServiceName ads = ServiceName.of("boutique", "ads");
-        put(ResourceType.SERVICE_EXPORTS, export());
-        put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
-        put(ResourceType.SERVICE_EXPORTS, export().replace("cart", "ads"));
+        put(ResourceType.SERVICE_EXPORTS, exportJson().replace("cart", "ads"));
         ServiceCatalog after = build();
 
-        assertThat(after.isAkinTo(before)).isTrue();
-        assertThat(after.changed(CART)).isEqualTo(before.changed(CART)).isPositive();
-        assertThat(after.changed(ads)).isNotEqualTo(before.changed(ads));
+        assertThat(after.isCacheCompatibleWith(before)).isTrue();
+        assertThat(after.lastChangeRevision(CART)).isEqualTo(before.lastChangeRevision(CART)).isPositive();
+        assertThat(after.lastChangeRevision(ads)).isNotEqualTo(before.lastChangeRevision(ads));
 
-        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
-        assertThat(build().isAkinTo(after)).isFalse();
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        assertThat(build().isCacheCompatibleWith(after)).isFalse();
     }
 
     @Test
     void headlessEndpointsHaveTheTargetPortsThatTheirMemberBacks() {
-        put(ResourceType.SERVICE_EXPORTS, export());
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         String report =
                 """
                 "headless":true,"endpoints":[{"address":"10.1.0.1","ready":true}],
                 "ports":[{"name":"%1$s","port":%2$d}],"targetPorts":[{"name":"%1$s","port":80%2$d}]
                 """;
-        put(ResourceType.MEMBER_SERVICES, service("ams", report.formatted("http", 80)));
-        put(ResourceType.MEMBER_SERVICES, service("dub", report.formatted("admin", 90)));
-        put(ResourceType.MEMBER_SERVICES, service("fra", report.formatted("http", 81)));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("ams", report.formatted("http", 80)));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", report.formatted("admin", 90)));
+        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", report.formatted("http", 81)));
 
         assertThat(build().find(CART).orElseThrow().exporters())
                 .extracting(exporter -> exporter.endpointPorts().orElseThrow())
                 .containsExactly(
                         List.of(new ServicePort("http", "TCP", 8080)),
                         List.of(new ServicePort("admin", "TCP", 8090)));
-        assertThat(membersBehind("10.1.0.1"))
+        assertThat(reverseLookupMembers("10.1.0.1"))
                 .as("fra lost its only port")
                 .containsExactly("ams", "dub");
     }
 
-    private List<String> membersBehind(String address) {
+    private List<String> reverseLookupMembers(String address) {
         return build()
-                .pointers(InetAddress.ofLiteral(address).getAddress(), ClientLocation.anywhere())
+                .reverseLookup(InetAddress.ofLiteral(address).getAddress(), ClientLocation.anywhere())
                 .stream()
-                .map(pointer -> pointer.member().value())
+                .map(ptrTarget -> ptrTarget.member().value())
                 .toList();
     }
 
@@ -381,23 +381,23 @@ class CatalogBuilderTest {
         return new ResourceKey(type, CART.namespace(), name);
     }
 
-    private static String export() {
+    private static String exportJson() {
         return "{\"metadata\":{\"namespace\":\"boutique\",\"name\":\"cart\"}}";
     }
 
-    private static String service(String cluster, String rest) {
+    private static String memberServiceJson(String cluster, String specFields) {
         return """
         {"metadata":{"namespace":"boutique","name":"cart.%s"},
          "spec":{"service":"cart","cluster":"%s",%s}}
         """
-                .formatted(cluster, cluster, rest);
+                .formatted(cluster, cluster, specFields);
     }
 
-    private static String member(String name, String ready) {
-        return member(name, ready, Instant.parse("2026-01-01T00:00:00Z"));
+    private static String memberJson(String name, String ready) {
+        return memberJson(name, ready, Instant.parse("2026-01-01T00:00:00Z"));
     }
 
-    private static String member(String name, String ready, Instant since) {
+    private static String memberJson(String name, String ready, Instant since) {
         return """
         {"metadata":{"name":"%s"},"spec":{"endpoint":"https://127.0.0.1:6443"},
          "status":{"conditions":[{"type":"Ready","status":"%s","reason":"","message":"",

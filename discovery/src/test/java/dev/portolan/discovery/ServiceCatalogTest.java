@@ -9,7 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class ServiceCatalogTest {
             new ClientLocation.InMember(new ClusterName("tyo"));
 
     @Test
-    void insideAMemberOnlyItsImportIsAnswered() {
+    void clientInsideAMemberGetsOnlyTheImportIp() {
         var catalog = catalog(cart().build());
 
         assertThat(addresses(catalog, IN_FRA)).containsExactly("10.41.0.7");
@@ -46,7 +46,7 @@ class ServiceCatalogTest {
     }
 
     @Test
-    void outsideAndWithoutAnImportGatewaysAreAnswered() {
+    void clientWithoutALocalImportGetsGateways() {
         var catalog = catalog(cart().build());
 
         assertThat(addresses(catalog, ClientLocation.anywhere()))
@@ -55,14 +55,14 @@ class ServiceCatalogTest {
     }
 
     @Test
-    void aServiceThatAsksForItAnswersGatewaysInsideMembersToo() {
+    void annotatedServiceReturnsGatewaysInsideMembers() {
         var catalog = catalog(cart().answeringGateways().build());
 
         assertThat(addresses(catalog, IN_FRA)).containsExactly("127.20.1.10", "127.20.2.10");
     }
 
     @Test
-    void aHeadlessServiceIsTheUnionOfReadyEndpointsTheNearestFirst() {
+    void headlessServiceReturnsReadyEndpointsNearestFirst() {
         var catalog =
                 catalog(
                         aHeadlessService("cart")
@@ -87,7 +87,7 @@ class ServiceCatalogTest {
                         .exportedBy("tokyo", true, 3, 3, "127.20.3.10")
                         .build();
         var paths =
-                new Paths(
+                new NetworkPaths(
                         LatencyMatrix.EMPTY,
                         Map.of(),
                         Map.of(
@@ -113,24 +113,24 @@ class ServiceCatalogTest {
                 .containsExactlyInAnyOrder("10.140.3.0", "10.140.6.0", "10.140.6.1", "127.20.3.10");
         assertThat(answer.service().exporters().getLast().endpoints())
                 .as("endpoint names also refer to the gateway")
-                .extracting(Endpoint::address)
+                .extracting(ServiceEndpoint::address)
                 .containsExactly("127.20.3.10");
     }
 
     @Test
-    void anImportsAddressLeadsBackInsideItsMemberOnly() throws Exception {
+    void reverseLookupOfAnImportIpWorksOnlyInsideItsMember() throws Exception {
         var catalog = catalog(cart().build());
         byte[] address = InetAddress.ofLiteral("10.41.0.7").getAddress();
 
-        assertThat(catalog.pointers(address, IN_FRA))
-                .extracting(ServiceCatalog.Pointer::service)
+        assertThat(catalog.reverseLookup(address, IN_FRA))
+                .extracting(ServiceCatalog.PtrTarget::service)
                 .containsExactly(CART);
-        assertThat(catalog.pointers(address, IN_TYO)).isEmpty();
-        assertThat(catalog.pointers(address, ClientLocation.anywhere())).isEmpty();
+        assertThat(catalog.reverseLookup(address, IN_TYO)).isEmpty();
+        assertThat(catalog.reverseLookup(address, ClientLocation.anywhere())).isEmpty();
     }
 
     @Test
-    void clientsAreInTheMemberWithTheLongestNetworkAroundThem() {
+    void locatesClientsByLongestPrefix() {
         var networks =
                 ClientNetworks.of(
                         Map.of(
@@ -138,16 +138,16 @@ class ServiceCatalogTest {
                                 new ClusterName("tyo"), List.of("10.143.0.0/16", "not a network")));
 
         assertThat(networks.locate(InetAddress.ofLiteral("10.143.7.7").getAddress()))
-                .contains(new ClientNetworks.Found(IN_TYO, 16));
+                .contains(new ClientNetworks.Match(IN_TYO, 16));
         assertThat(networks.locate(InetAddress.ofLiteral("10.1.1.1").getAddress()))
-                .contains(new ClientNetworks.Found(IN_FRA, 8));
+                .contains(new ClientNetworks.Match(IN_FRA, 8));
         assertThat(networks.locate(InetAddress.ofLiteral("2001:db8::1").getAddress()))
-                .contains(new ClientNetworks.Found(IN_FRA, 32));
+                .contains(new ClientNetworks.Match(IN_FRA, 32));
         assertThat(networks.locate(InetAddress.ofLiteral("127.0.0.1").getAddress())).isEmpty();
     }
 
     @Test
-    void knowsTheNamespacesThatExport() {
+    void tracksNamespacesWithExportedServices() {
         var catalog = catalog(cart().build());
 
         assertThat(catalog.hasNamespace(Namespace.of("boutique"))).isTrue();

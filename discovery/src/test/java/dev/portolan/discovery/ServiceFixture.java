@@ -1,7 +1,7 @@
 package dev.portolan.discovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ final class ServiceFixture {
 
     private final ServiceName name;
     private final ImportType type;
-    private final List<Exporter> exporters = new ArrayList<>();
+    private final List<ServiceExporter> exporters = new ArrayList<>();
     private final Map<ClusterName, List<String>> imports = new HashMap<>();
-    private boolean gateways;
+    private boolean answerGateways;
 
     private ServiceFixture(String name, ImportType type) {
         this.name = ServiceName.of("boutique", name);
@@ -39,30 +39,30 @@ final class ServiceFixture {
  * Adds an exporter with {@code ready} of {@code total} endpoints ready. An empty {@code gateway} means none.
  */
     ServiceFixture exportedBy(
-            String cluster, boolean memberReady, int ready, int all, String gateway) {
+            String cluster, boolean memberReady, int ready, int total, String gateway) {
         return exportedBy(
-                cluster, memberReady ? Availability.READY : Availability.LOST, ready, all, gateway);
+                cluster, memberReady ? MemberAvailability.READY : MemberAvailability.LOST, ready, total, gateway);
     }
 
     /**
  * Adds an exporter with one ready endpoint.
  */
-    ServiceFixture exportedBy(String cluster, Availability member, String gateway) {
-        return exportedBy(cluster, member, 1, 1, gateway);
+    ServiceFixture exportedBy(String cluster, MemberAvailability availability, String gateway) {
+        return exportedBy(cluster, availability, 1, 1, gateway);
     }
 
     private ServiceFixture exportedBy(
-            String cluster, Availability member, int ready, int all, String gateway) {
-        List<Endpoint> endpoints = new ArrayList<>();
-        for (int i = 0; i < all; i++) {
+            String cluster, MemberAvailability availability, int ready, int total, String gateway) {
+        List<ServiceEndpoint> endpoints = new ArrayList<>();
+        for (int i = 0; i < total; i++) {
             endpoints.add(
-                    new Endpoint(
+                    new ServiceEndpoint(
                             "10.140." + cluster.length() + "." + i, Optional.empty(), i < ready));
         }
         exporters.add(
-                new Exporter(
+                new ServiceExporter(
                         new ClusterName(cluster),
-                        member,
+                        availability,
                         List.of(HTTP),
                         gateway.isEmpty() ? List.of() : List.of(gateway),
                         endpoints));
@@ -72,27 +72,27 @@ final class ServiceFixture {
     /**
  * Puts the most recently added exporter in slow start.
  */
-    ServiceFixture startingWith(int share) {
-        return lastWith(share, false);
+    ServiceFixture inSlowStart(int shareTenths) {
+        return updateLastExporter(shareTenths, false);
     }
 
     /**
  * Drains the service in the most recently added exporter.
  */
-    ServiceFixture drainedThere() {
-        return lastWith(SlowStart.FULL, true);
+    ServiceFixture drained() {
+        return updateLastExporter(SlowStart.FULL_SHARE, true);
     }
 
-    private ServiceFixture lastWith(int share, boolean drained) {
-        Exporter last = exporters.removeLast();
+    private ServiceFixture updateLastExporter(int shareTenths, boolean drained) {
+        ServiceExporter last = exporters.removeLast();
         exporters.add(
-                new Exporter(
+                new ServiceExporter(
                         last.cluster(),
-                        last.member(),
+                        last.availability(),
                         last.ports(),
                         last.gatewayAddresses(),
                         last.endpoints(),
-                        share,
+                        shareTenths,
                         drained,
                         Optional.empty()));
         return this;
@@ -104,12 +104,12 @@ final class ServiceFixture {
     }
 
     ServiceFixture answeringGateways() {
-        gateways = true;
+        answerGateways = true;
         return this;
     }
 
     ImportedService build() {
         return new ImportedService(
-                name, type, gateways, List.of(HTTP), exporters, imports, List.of());
+                name, type, answerGateways, List.of(HTTP), exporters, imports, List.of());
     }
 }

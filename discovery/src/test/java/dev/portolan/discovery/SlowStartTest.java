@@ -33,33 +33,33 @@ class SlowStartTest {
         "100,    100,    10",
         "200,    201,    10",
     })
-    void aMemberThatBeginsAmongSettledOnesGetsMoreStepByStep(Long other, long now, int share) {
-        Optional<Instant> began = Optional.of(at(100));
-        Optional<Instant> others = Optional.ofNullable(other).map(SlowStartTest::at);
+    void shareRampsUpOnlyIfAnotherMemberWasWarm(Long otherStartSecond, long now, int share) {
+        Optional<Instant> start = Optional.of(at(100));
+        Optional<Instant> otherStart = Optional.ofNullable(otherStartSecond).map(SlowStartTest::at);
 
-        assertThat(SLOW.share(began, List.of(began, others), at(now))).isEqualTo(share);
+        assertThat(SLOW.shareTenths(start, List.of(start, otherStart), at(now))).isEqualTo(share);
     }
 
     @Test
-    void everyStepEndsWhereTheShareGrows() {
-        Optional<Instant> began = Optional.of(START);
-        List<Optional<Instant>> all = List.of(began, Optional.empty());
+    void nextStepIsTheTimeAtWhichTheShareGrows() {
+        Optional<Instant> start = Optional.of(START);
+        List<Optional<Instant>> allStarts = List.of(start, Optional.empty());
         Instant now = START;
-        for (int share = 1; share < SlowStart.FULL; share++) {
-            assertThat(SLOW.share(began, all, now)).isEqualTo(share);
+        for (int share = 1; share < SlowStart.FULL_SHARE; share++) {
+            assertThat(SLOW.shareTenths(start, allStarts, now)).isEqualTo(share);
             Instant next = SLOW.nextStep(START, now);
-            assertThat(SLOW.share(began, all, next.minusMillis(1))).isEqualTo(share);
+            assertThat(SLOW.shareTenths(start, allStarts, next.minusMillis(1))).isEqualTo(share);
             now = next;
         }
-        assertThat(SLOW.share(began, all, now)).isEqualTo(SlowStart.FULL);
+        assertThat(SLOW.shareTenths(start, allStarts, now)).isEqualTo(SlowStart.FULL_SHARE);
     }
 
     @Test
-    void withoutItEverybodyIsThereAtOnce() {
-        Optional<Instant> began = Optional.of(START);
+    void zeroDurationDisablesSlowStartAndNegativeIsRejected() {
+        Optional<Instant> start = Optional.of(START);
 
-        assertThat(SlowStart.NONE.share(began, List.of(Optional.empty()), START))
-                .isEqualTo(SlowStart.FULL);
+        assertThat(SlowStart.NONE.shareTenths(start, List.of(Optional.empty()), START))
+                .isEqualTo(SlowStart.FULL_SHARE);
         assertThatThrownBy(() -> new SlowStart(Duration.ofSeconds(-1)))
                 .hasMessageContaining("must not be negative");
     }

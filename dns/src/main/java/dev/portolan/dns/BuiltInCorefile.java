@@ -41,10 +41,10 @@ public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, 
                                 metrics);
         return Corefile.parse(
                 clusterSet
-                        + globalZones.stream().map(this::globalZone).collect(Collectors.joining()));
+                        + globalZones.stream().map(this::globalZoneBlock).collect(Collectors.joining()));
     }
 
-    private String globalZone(String zone) {
+    private String globalZoneBlock(String zone) {
         return """
         %s:%d {
             bind %s

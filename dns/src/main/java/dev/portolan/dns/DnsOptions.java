@@ -44,7 +44,7 @@ public record DnsOptions(
         }
     }
 
-    ClientLocation outside() {
+    ClientLocation externalClientLocation() {
         return new ClientLocation.Outside(near);
     }
 }

@@ -1,14 +1,14 @@
 package dev.portolan.dns;
 
-import dev.portolan.dns.catalog.CatalogFeed;
-import dev.portolan.dns.catalog.CatalogObjects;
+import dev.portolan.dns.catalog.CatalogInformer;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
+import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.kubernetes.KubernetesSource;
-import dev.portolan.dns.plugin.Services;
-import dev.portolan.dns.server.PacketAnswers;
-import dev.portolan.dns.server.RunningServer;
+import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.server.InProcessResponder;
+import dev.portolan.dns.server.CorefileServer;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.micrometer.core.instrument.Gauge;
@@ -30,14 +30,14 @@ import java.util.stream.Collectors;
  * The entry point of the DNS server. Serves a Corefile from this node's copy of the federation's state, and keeps answering from the last service catalog if the control cluster is unavailable.
  */
 public final class DnsServer implements AutoCloseable {
-    private final RunningServer server;
-    private final CatalogFeed feed;
-    private final Optional<CorefileWatch> watch;
+    private final CorefileServer server;
+    private final CatalogInformer feed;
+    private final Optional<CorefileReloader> reloader;
 
-    private DnsServer(RunningServer server, CatalogFeed feed, Optional<CorefileWatch> watch) {
+    private DnsServer(CorefileServer server, CatalogInformer feed, Optional<CorefileReloader> reloader) {
         this.server = server;
         this.feed = feed;
-        this.watch = watch;
+        this.reloader = reloader;
     }
 
     /**
@@ -53,7 +53,7 @@ public final class DnsServer implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random)
             throws IOException {
-        return start(options, corefile, CatalogObjects.in(store), registry, clock, random);
+        return start(options, corefile, CatalogListWatcher.forStore(store), registry, clock, random);
     }
 
     /**
@@ -62,7 +62,7 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
-            CatalogObjects objects,
+            CatalogListWatcher objects,
             PrometheusMeterRegistry registry,
             InstantSource clock,
             RandomGenerator random)
@@ -76,21 +76,21 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
-            CatalogObjects objects,
+            CatalogListWatcher objects,
             KubernetesSource clusters,
             PrometheusMeterRegistry registry,
             InstantSource clock,
             RandomGenerator random)
             throws IOException {
-        CatalogFeed feed = CatalogFeed.start(objects, options.slowStart(), clock);
+        CatalogInformer feed = CatalogInformer.start(objects, options.slowStart(), clock);
         try {
-            var services = new Services(feed, options.outside(), registry, clock, random, clusters);
-            RunningServer server =
-                    RunningServer.start(
+            var services = new PluginServices(feed, options.externalClientLocation(), registry, clock, random, clusters);
+            CorefileServer server =
+                    CorefileServer.start(
                             corefile, services, options.dnsPort(), options.host(), options.udp());
-            describe(registry, feed, server);
+            registerGauges(registry, feed, server);
             return new DnsServer(
-                    server, feed, CorefileWatch.start(corefile, server, registry, random));
+                    server, feed, CorefileReloader.start(corefile, server, registry, random));
         } catch (IOException | RuntimeException e) {
             feed.close();
             throw e;
@@ -100,22 +100,22 @@ public final class DnsServer implements AutoCloseable {
     /**
  * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
  */
-    public static List<Problem> check(Corefile corefile, DnsOptions options) {
+    public static List<CorefileProblem> check(Corefile corefile, DnsOptions options) {
         var services =
-                new Services(
+                new PluginServices(
                         Optional::empty,
-                        options.outside(),
+                        options.externalClientLocation(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
-        return RunningServer.check(corefile, services, options.dnsPort());
+        return CorefileServer.check(corefile, services, options.dnsPort());
     }
 
     /**
  * Returns the bound addresses by listener label, such as {@code dns://:53} or {@code tls://:853}.
  */
     public Map<String, InetSocketAddress> addresses() {
-        return server.bound().entrySet().stream()
+        return server.boundAddresses().entrySet().stream()
                 .collect(
                         Collectors.toUnmodifiableMap(
                                 e -> e.getKey().toString(), Map.Entry::getValue));
@@ -133,19 +133,19 @@ public final class DnsServer implements AutoCloseable {
  * @param listener a key of {@link #addresses}
  * @throws IllegalArgumentException if there is no such listener
  */
-    public PacketAnswers packets(String listener) {
-        return server.bound().keySet().stream()
+    public InProcessResponder inProcessResponder(String listener) {
+        return server.boundAddresses().keySet().stream()
                 .filter(address -> address.toString().equals(listener))
                 .findFirst()
-                .flatMap(server::packets)
+                .flatMap(server::inProcessResponder)
                 .orElseThrow(() -> new IllegalArgumentException("nothing listens on " + listener));
     }
 
     /**
  * Returns the HTTP addresses of {@code health}, {@code ready} and {@code prometheus} by plugin name.
  */
-    public Map<String, InetSocketAddress> pages() {
-        return server.pages();
+    public Map<String, InetSocketAddress> httpAddresses() {
+        return server.httpAddresses();
     }
 
     /**
@@ -159,14 +159,14 @@ public final class DnsServer implements AutoCloseable {
  * Returns true if the active Corefile serves federation records. If not, the control cluster need not be watched.
  */
     public boolean isFederated() {
-        return server.parts().isFederated();
+        return server.context().isFederated();
     }
 
     /**
  * Returns the names of the plugins that are not ready.
  */
-    public List<String> unready() {
-        return server.parts().unready();
+    public List<String> unreadyPlugins() {
+        return server.context().unreadyPlugins();
     }
 
     /**
@@ -174,23 +174,23 @@ public final class DnsServer implements AutoCloseable {
  */
     @Override
     public void close() {
-        watch.ifPresent(CorefileWatch::close);
+        reloader.ifPresent(CorefileReloader::close);
         server.close();
         feed.close();
     }
 
-    private static void describe(
-            PrometheusMeterRegistry registry, CatalogFeed feed, RunningServer server) {
+    private static void registerGauges(
+            PrometheusMeterRegistry registry, CatalogInformer feed, CorefileServer server) {
         Gauge.builder("portolan_dns_catalog_revision", feed, DnsServer::revision)
                 .description("Revision of the service catalog in use.")
                 .register(registry);
-        Gauge.builder("portolan_dns_catalog_services", feed, DnsServer::services)
+        Gauge.builder("portolan_dns_catalog_services", feed, DnsServer::serviceCount)
                 .description("Number of exported services in the service catalog.")
                 .register(registry);
         Gauge.builder(
                         "portolan_dns_catalog_stale_seconds",
                         () ->
-                                server.parts().isFederated()
+                                server.context().isFederated()
                                         ? feed.staleness().toMillis() / 1000.0
                                         : 0)
                 .description(
@@ -198,11 +198,11 @@ public final class DnsServer implements AutoCloseable {
                 .register(registry);
     }
 
-    private static double revision(CatalogFeed feed) {
+    private static double revision(CatalogInformer feed) {
         return feed.current().map(catalog -> (double) catalog.revision().value()).orElse(0.0);
     }
 
-    private static double services(CatalogFeed feed) {
+    private static double serviceCount(CatalogInformer feed) {
         return feed.current().map(catalog -> (double) catalog.size()).orElse(0.0);
     }
 }

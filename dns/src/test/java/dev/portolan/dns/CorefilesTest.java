@@ -2,10 +2,10 @@ package dev.portolan.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Problem;
+import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.Test;
@@ -24,12 +24,12 @@ import java.util.stream.Stream;
  * Tests the validation of complete Corefiles, both real-world and invalid ones.
  */
 class CorefilesTest {
-    static boolean corefilesAreThere() {
-        return Cases.shared("data/corefiles").isPresent();
+    static boolean corefilesAvailable() {
+        return ConformanceCases.sharedPath("data/corefiles").isPresent();
     }
 
     static List<Path> corefiles() throws IOException {
-        try (Stream<Path> files = Files.list(Cases.shared("data/corefiles").orElseThrow())) {
+        try (Stream<Path> files = Files.list(ConformanceCases.sharedPath("data/corefiles").orElseThrow())) {
             return files.filter(file -> file.toString().endsWith(".Corefile")).sorted().toList();
         }
     }
@@ -37,7 +37,7 @@ class CorefilesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("corefiles")
     @EnabledIf("corefilesAvailable")
-    void corefilesThatPeopleRunAreRead(Path file) throws IOException {
+    void acceptsRealWorldCorefiles(Path file) throws IOException {
         String text = Files.readString(file);
         if (isTemplate(text)) {
             // Not a Corefile yet: another tool must fill in the placeholders.
@@ -62,7 +62,7 @@ class CorefilesTest {
     }
 
     @Test
-    void everythingThatIsWrongIsSaidAtOnceWithItsLine() {
+    void reportsAllErrorsWithLineNumbers() {
         Corefile corefile =
                 Corefile.parse(
                         """
@@ -85,7 +85,7 @@ class CorefilesTest {
 
         assertThat(
                         DnsServer.check(corefile, DnsOptions.DEFAULT).stream()
-                                .map(Problem::toString)
+                                .map(CorefileProblem::toString)
                                 .toList())
                 .containsExactlyInAnyOrder(
                         "Corefile:3 - plugin/portolan: ttl must be in range [0, 3600]: 9999",
@@ -100,17 +100,17 @@ class CorefilesTest {
     }
 
     @Test
-    void whatIsServedWithoutACorefileCanBeServed() {
-        var any = new HostPort("127.0.0.1", 0);
+    void builtInCorefileIsValid() {
+        var anyPort = new HostPort("127.0.0.1", 0);
         Corefile corefile =
-                new BuiltInCorefile(any, any, any, any).corefile(List.of("example.org"));
+                new BuiltInCorefile(anyPort, anyPort, anyPort, anyPort).corefile(List.of("example.org"));
 
         assertThat(DnsServer.check(corefile, DnsOptions.DEFAULT)).isEmpty();
         assertThat(corefile.blocks()).hasSize(2);
     }
 
     @Test
-    void whatIsMissingIsRefusedWithAWordOnWhatToDo() {
+    void unsupportedDirectiveErrorSuggestsAlternative() {
         Corefile corefile =
                 Corefile.parse(
                         """
@@ -129,27 +129,27 @@ class CorefilesTest {
     }
 
     @Test
-    void importsAndVariablesAreSeenByTheDigestAndCommentsAreNot(@TempDir Path folder)
+    void digestCoversImportsButNotComments(@TempDir Path directory)
             throws IOException {
-        Path file = folder.resolve("Corefile");
-        Path part = folder.resolve("part.conf");
-        Files.writeString(part, "whoami\n");
+        Path file = directory.resolve("Corefile");
+        Path imported = directory.resolve("part.conf");
+        Files.writeString(imported, "whoami\n");
         Files.writeString(file, ". {\n import part.conf\n}\n");
         String before = Corefile.read(file).digest();
 
         Files.writeString(file, "# a remark\n. {\n\n import part.conf # another\n}\n");
         assertThat(Corefile.read(file).digest()).isEqualTo(before);
 
-        Files.writeString(part, "whoami\nerrors\n");
+        Files.writeString(imported, "whoami\nerrors\n");
         assertThat(Corefile.read(file).digest()).isNotEqualTo(before);
     }
 
     @Test
-    void aFileThatIsMissingIsAProblem(@TempDir Path folder) {
+    void reportsMissingFile(@TempDir Path directory) {
         assertThat(
                         org.assertj.core.api.Assertions.catchThrowableOfType(
                                         CorefileException.class,
-                                        () -> Corefile.read(folder.resolve("nowhere")))
+                                        () -> Corefile.read(directory.resolve("nowhere")))
                                 .problems())
                 .hasSize(1);
     }

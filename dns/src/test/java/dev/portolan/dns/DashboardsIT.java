@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Prometheus;
-import dev.portolan.dns.fixture.Servers;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.PrometheusScraper;
+import dev.portolan.dns.fixture.DnsTestServers;
+import dev.portolan.dns.fixture.DnsTools;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -44,27 +44,27 @@ class DashboardsIT {
             }
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    static boolean dashboardIsThere() {
-        return Cases.shared("data/dashboards/k8s-coredns.json").isPresent();
+    static boolean dashboardAvailable() {
+        return ConformanceCases.sharedPath("data/dashboards/k8s-coredns.json").isPresent();
     }
 
     @Test
-    void everyPanelHasSomethingToShow() throws Exception {
-        List<String> questions = questions();
-        assertThat(questions).hasSizeGreaterThan(20);
+    void everyPanelHasData() throws Exception {
+        List<String> panelQueries = panelQueries();
+        assertThat(panelQueries).hasSizeGreaterThan(20);
         try (DnsServer server =
-                        Servers.start(
+                        DnsTestServers.start(
                                 COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-                var prometheus = Prometheus.watching(server.pages().get("prometheus"), folder)) {
+                var prometheus = PrometheusScraper.start(server.httpAddresses().get("prometheus"), directory)) {
             int port = server.addresses().values().iterator().next().getPort();
-            for (String question : questions) {
+            for (String expression : panelQueries) {
                 await().atMost(Duration.ofSeconds(60))
                         .untilAsserted(() -> {
-                            ask(port);
-                            assertThat(prometheus.ask(question))
-                                    .as(question)
+                            sendQueries(port);
+                            assertThat(prometheus.query(expression))
+                                    .as(expression)
                                     .isNotEmpty()
                                     .doesNotContain("NaN");
                         });
@@ -75,27 +75,27 @@ class DashboardsIT {
     /**
  * Generates traffic, because a rate needs the counters to change between two scrapes.
  */
-    private static void ask(int port) throws Exception {
-        assertThat(Tool.dig(port, "+dnssec", "+short", "www.example.org"))
+    private static void sendQueries(int port) throws Exception {
+        assertThat(DnsTools.dig(port, "+dnssec", "+short", "www.example.org"))
                 .containsExactly("192.0.2.1");
-        assertThat(Tool.dig(port, "+tcp", "+short", "www.example.org"))
+        assertThat(DnsTools.dig(port, "+tcp", "+short", "www.example.org"))
                 .containsExactly("192.0.2.1");
     }
 
     /**
  * Returns the PromQL queries of all panels, matching every job, cluster and instance.
  */
-    private static List<String> questions() throws IOException {
+    private static List<String> panelQueries() throws IOException {
         JsonNode dashboard =
                 new ObjectMapper()
                         .readTree(
-                                Cases.shared("data/dashboards/k8s-coredns.json")
+                                ConformanceCases.sharedPath("data/dashboards/k8s-coredns.json")
                                         .orElseThrow()
                                         .toFile());
-        List<String> questions = new ArrayList<>();
+        List<String> panelQueries = new ArrayList<>();
         for (JsonNode expression : dashboard.findValues("expr")) {
-            questions.add(expression.asText().replaceAll("\\$(job|cluster|instance)", ".*"));
+            panelQueries.add(expression.asText().replaceAll("\\$(job|cluster|instance)", ".*"));
         }
-        return questions;
+        return panelQueries;
     }
 }

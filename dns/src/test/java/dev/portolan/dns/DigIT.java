@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Fleet;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestFederation;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -49,7 +49,7 @@ class DigIT {
             }
             """;
 
-    private final MemoryStore store = new MemoryStore();
+    private final DnsTestStore store = new DnsTestStore();
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private DnsServer server;
@@ -61,8 +61,8 @@ class DigIT {
 
     @BeforeEach
     void start() throws IOException {
-        var fleet =
-                new Fleet(store)
+        var federation =
+                new DnsTestFederation(store)
                         .member("fra", "127.20.1.0/24", true, "dub=25 tyo=230")
                         .member("dub", "127.20.2.0/24", true, "fra=25 tyo=210")
                         .member("tyo", "127.20.3.0/24", true, "fra=230 dub=210")
@@ -74,12 +74,12 @@ class DigIT {
                         .headless(
                                 "boutique", "pets", "fra", "10.141.0.2 pets-0", "10.141.0.3 pets-1")
                         .headless("boutique", "pets", "tyo", "10.143.0.2 pets-0");
-        fleet.export("boutique", "many");
+        federation.export("boutique", "many");
         String[] endpoints = new String[100];
         for (int i = 0; i < endpoints.length; i++) {
             endpoints[i] = "10.141.1." + i + " many-" + i;
         }
-        fleet.headless("boutique", "many", "fra", endpoints);
+        federation.headless("boutique", "many", "fra", endpoints);
         server =
                 DnsServer.start(
                         new DnsOptions(
@@ -100,7 +100,7 @@ class DigIT {
     }
 
     @Test
-    void aClientInsideAMemberGetsThatMembersImport() throws Exception {
+    void clientInMemberClusterGetsLocalImportAddress() throws Exception {
         assertThat(dig("-b", "127.20.1.1", "+short", "cart.boutique.svc.clusterset.local"))
                 .containsExactly("10.41.0.7");
         assertThat(dig("-b", "127.20.3.1", "+short", "cart.boutique.svc.clusterset.local"))
@@ -108,14 +108,14 @@ class DigIT {
     }
 
     @Test
-    void aClientOutsideGetsGatewaysTheNearestFirst() throws Exception {
+    void externalClientGetsNearestGatewayFirst() throws Exception {
         assertThat(dig("+short", "cart.boutique.svc.clusterset.local"))
                 .containsExactly("127.20.2.10", "127.20.1.10", "127.20.3.10");
     }
 
     @Test
-    void aMemberThatIsNotReadyLeavesTheAnswer() throws Exception {
-        new Fleet(store).member("dub", "127.20.2.0/24", false, "fra=25 tyo=210");
+    void omitsUnreadyMemberFromAnswer() throws Exception {
+        new DnsTestFederation(store).member("dub", "127.20.2.0/24", false, "fra=25 tyo=210");
 
         await().atMost(Duration.ofSeconds(5))
                 .untilAsserted(() ->
@@ -124,7 +124,7 @@ class DigIT {
     }
 
     @Test
-    void headlessEndpointsHaveNamesWithTheirMember() throws Exception {
+    void headlessEndpointNamesIncludeClusterName() throws Exception {
         assertThat(dig("+short", "pets-0.tyo.pets.boutique.svc.clusterset.local"))
                 .containsExactly("10.143.0.2");
         assertThat(dig("+short", "pets.boutique.svc.clusterset.local"))
@@ -132,7 +132,7 @@ class DigIT {
     }
 
     @Test
-    void srvRecordsNameTheEndpointsAndBringTheirAddresses() throws Exception {
+    void srvResponseIncludesEndpointAddresses() throws Exception {
         List<String> lines = dig("SRV", "_http._tcp.pets.boutique.svc.clusterset.local");
 
         assertThat(lines)
@@ -143,7 +143,7 @@ class DigIT {
     }
 
     @Test
-    void addressesLeadBackToNames() throws Exception {
+    void answersReverseLookups() throws Exception {
         assertThat(dig("+short", "-x", "10.143.0.2"))
                 .containsExactly("pets-0.tyo.pets.boutique.svc.clusterset.local.");
         assertThat(dig("+short", "-b", "127.20.1.1", "-x", "10.41.0.7"))
@@ -152,7 +152,7 @@ class DigIT {
     }
 
     @Test
-    void negativeAnswersCarryTheRevisionAsSerial() throws Exception {
+    void negativeResponseUsesRevisionAsSoaSerial() throws Exception {
         String revision = store.revision().toString();
 
         assertThat(dig("nobody.boutique.svc.clusterset.local"))
@@ -165,35 +165,35 @@ class DigIT {
     }
 
     @Test
-    void whatDoesNotFitIsCutAndCompleteOverTcp() throws Exception {
+    void largeResponseIsTruncatedOverUdpAndCompleteOverTcp() throws Exception {
         assertThat(dig("+ignore", "+bufsize=1232", "many.boutique.svc.clusterset.local"))
                 .anyMatch(line -> line.contains("flags: qr aa tc rd"));
         assertThat(dig("+noedns", "+ignore", "many.boutique.svc.clusterset.local"))
-                .anyMatch(line -> line.startsWith(";; MSG SIZE") && size(line) <= 512);
+                .anyMatch(line -> line.startsWith(";; MSG SIZE") && messageSize(line) <= 512);
         assertThat(dig("+tcp", "+short", "many.boutique.svc.clusterset.local")).hasSize(100);
     }
 
     @Test
-    void echoesTheCaseOfTheQuestion() throws Exception {
+    void preservesCaseOfQueryName() throws Exception {
         assertThat(dig("-b", "127.20.1.1", "CaRt.Boutique.SVC.ClusterSet.LOCAL"))
                 .contains("CaRt.Boutique.SVC.ClusterSet.LOCAL. 5 IN A 10.41.0.7");
     }
 
     @Test
-    void refusesWhatItDoesNotServe() throws Exception {
+    void rejectsUnknownZoneAndEdnsVersion() throws Exception {
         assertThat(dig("www.example.org")).anyMatch(line -> line.contains("status: REFUSED"));
         assertThat(dig("+edns=1", "+noednsneg", "cart.boutique.svc.clusterset.local"))
                 .anyMatch(line -> line.contains("status: BADVERS"));
     }
 
     @Test
-    void pagesTellHealthReadinessAndMetrics() throws Exception {
+    void servesHealthReadinessAndMetrics() throws Exception {
         dig("-b", "127.20.1.1", "cart.boutique.svc.clusterset.local");
 
-        assertThat(get("health", "/health")).isEqualTo("200 OK");
-        assertThat(get("ready", "/ready")).isEqualTo("200 OK");
+        assertThat(httpGet("health", "/health")).isEqualTo("200 OK");
+        assertThat(httpGet("ready", "/ready")).isEqualTo("200 OK");
         String server = "dns://127.0.0.1:0";
-        assertThat(get("prometheus", "/metrics"))
+        assertThat(httpGet("prometheus", "/metrics"))
                 .contains(
                         "coredns_dns_requests_total{family=\"1\",proto=\"udp\",server=\""
                                 + server
@@ -217,8 +217,8 @@ class DigIT {
         await().atMost(Duration.ofSeconds(10)).until(() -> store.watchCount() == 1);
     }
 
-    private String get(String page, String path) throws Exception {
-        var address = server.pages().get(page);
+    private String httpGet(String plugin, String path) throws Exception {
+        var address = server.httpAddresses().get(plugin);
         try (HttpClient client = HttpClient.newHttpClient()) {
             var response =
                     client.send(
@@ -232,11 +232,11 @@ class DigIT {
         }
     }
 
-    private static int size(String line) {
+    private static int messageSize(String line) {
         return Integer.parseInt(line.replaceAll(".*rcvd: ", "").trim());
     }
 
     private List<String> dig(String... args) throws Exception {
-        return Tool.dig(server.addresses().get("dns://127.0.0.1:0").getPort(), args);
+        return DnsTools.dig(server.addresses().get("dns://127.0.0.1:0").getPort(), args);
     }
 }

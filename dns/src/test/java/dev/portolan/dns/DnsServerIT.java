@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Fleet;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestFederation;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -39,9 +39,9 @@ import java.util.SplittableRandom;
  */
 @Timeout(60)
 class DnsServerIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private final MemoryStore store = new MemoryStore();
+    private final DnsTestStore store = new DnsTestStore();
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private Path file;
@@ -49,13 +49,13 @@ class DnsServerIT {
 
     @BeforeEach
     void start() throws IOException {
-        new Fleet(store)
+        new DnsTestFederation(store)
                 .member("fra", "127.20.1.0/24", true, "")
                 .export("boutique", "cart")
                 .clusterIp("boutique", "cart", "fra", "10.41.0.7", "127.20.1.10", 2);
-        file = folder.resolve("Corefile");
-        write("ttl 5");
-        server = serve(Corefile.read(file));
+        file = directory.resolve("Corefile");
+        writeCorefile("ttl 5");
+        server = startServer(Corefile.read(file));
     }
 
     @AfterEach
@@ -64,24 +64,24 @@ class DnsServerIT {
     }
 
     @Test
-    void aChangedCorefileIsTakenUpOnTheSameSocketAndABadOneIsNot() throws IOException {
+    void reloadsValidCorefileOnSameSocketAndIgnoresInvalidOne() throws IOException {
         assertThat(ttl()).isEqualTo(5);
 
-        write("ttl wrong");
+        writeCorefile("ttl wrong");
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> registry.counter("coredns_reload_failed").count() == 1);
         assertThat(ttl()).isEqualTo(5);
 
-        write("ttl 60");
+        writeCorefile("ttl 60");
         await().atMost(Duration.ofSeconds(20)).until(() -> ttl() == 60);
     }
 
     @Test
-    void withoutAQuorumItAnswersAndSaysThatThisMayBeOutOfDate() throws Exception {
-        write("ttl 60");
+    void marksAnswersStaleWithoutQuorum() throws Exception {
+        writeCorefile("ttl 60");
         await().atMost(Duration.ofSeconds(20)).until(() -> ttl() == 60);
 
-        store.quorum(false);
+        store.setQuorum(false);
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
                         assertThat(dig("cart.boutique.svc.clusterset.local"))
@@ -95,7 +95,7 @@ class DnsServerIT {
         Gauge staleness = registry.get("portolan_dns_catalog_stale_seconds").gauge();
         assertThat(staleness.value()).isPositive();
 
-        store.quorum(true);
+        store.setQuorum(true);
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
                         assertThat(dig("cart.boutique.svc.clusterset.local"))
@@ -105,9 +105,9 @@ class DnsServerIT {
     }
 
     @Test
-    void nothingIsOutOfDateWhereTheCorefileHasNoNamesOfTheFederation() throws Exception {
+    void reportsNoStalenessIfCorefileDoesNotUseCatalog() throws Exception {
         Gauge staleness = registry.get("portolan_dns_catalog_stale_seconds").gauge();
-        store.quorum(false);
+        store.setQuorum(false);
         await().atMost(Duration.ofSeconds(30)).until(() -> staleness.value() > 0);
 
         Files.writeString(
@@ -117,14 +117,14 @@ class DnsServerIT {
     }
 
     private List<String> dig(String name) throws Exception {
-        return Tool.dig(port(server), name);
+        return DnsTools.dig(port(server), name);
     }
 
     @Test
-    void forwardsWhatIsNotItsOwn() throws IOException {
+    void forwardsAndCachesQueries() throws IOException {
         int port = port(server);
-        try (DnsServer front =
-                serve(
+        try (DnsServer forwarder =
+                startServer(
                         Corefile.parse(
                                 """
                                 .:0 {
@@ -138,15 +138,15 @@ class DnsServerIT {
                                 }
                                 """
                                         .formatted(port)))) {
-            Message answer = ask(port(front), "cart.boutique.svc.clusterset.local.", false);
+            Message answer = query(port(forwarder), "cart.boutique.svc.clusterset.local.", false);
             assertThat(answer.getSection(Section.ANSWER).getFirst().rdataToString())
                     .isEqualTo("127.20.1.10");
 
-            Message again = ask(port(front), "CART.boutique.svc.clusterset.local.", true);
-            assertThat(again.getSection(Section.ANSWER).getFirst().getName().toString())
+            Message cached = query(port(forwarder), "CART.boutique.svc.clusterset.local.", true);
+            assertThat(cached.getSection(Section.ANSWER).getFirst().getName().toString())
                     .isEqualTo("CART.boutique.svc.clusterset.local.");
 
-            Message missing = ask(port(front), "nobody.boutique.svc.clusterset.local.", false);
+            Message missing = query(port(forwarder), "nobody.boutique.svc.clusterset.local.", false);
             assertThat(missing.getRcode()).isEqualTo(Rcode.NXDOMAIN);
             assertThat(registry.scrape())
                     .contains("coredns_cache_hits_total{")
@@ -155,11 +155,11 @@ class DnsServerIT {
     }
 
     @Test
-    void anUpstreamThatIsDownMeansServfailNotSilence() throws IOException {
+    void returnsServfailWhenUpstreamIsDown() throws IOException {
         int port = port(server);
         server.close();
-        try (DnsServer front =
-                serve(
+        try (DnsServer forwarder =
+                startServer(
                         Corefile.parse(
                                 """
                                 .:0 {
@@ -170,14 +170,14 @@ class DnsServerIT {
                                 }
                                 """
                                         .formatted(port)))) {
-            assertThat(ask(port(front), "www.example.org.", false).getRcode())
+            assertThat(query(port(forwarder), "www.example.org.", false).getRcode())
                     .isEqualTo(Rcode.SERVFAIL);
         }
     }
 
     @Test
-    void untilTheStoreHasBeenReadItSaysServfailAndIsNotReady() throws IOException {
-        var unreadable = new MemoryStore();
+    void returnsServfailAndIsUnreadyUntilStoreIsRead() throws IOException {
+        var unreadable = new DnsTestStore();
         unreadable.failReads(true);
         try (DnsServer waiting =
                 DnsServer.start(
@@ -187,13 +187,13 @@ class DnsServerIT {
                         registry,
                         () -> Instant.EPOCH,
                         new SplittableRandom(1))) {
-            assertThat(waiting.unready()).containsExactly("portolan");
-            assertThat(ask(port(waiting), "cart.boutique.svc.clusterset.local.", false).getRcode())
+            assertThat(waiting.unreadyPlugins()).containsExactly("portolan");
+            assertThat(query(port(waiting), "cart.boutique.svc.clusterset.local.", false).getRcode())
                     .isEqualTo(Rcode.SERVFAIL);
         }
     }
 
-    private DnsServer serve(Corefile corefile) throws IOException {
+    private DnsServer startServer(Corefile corefile) throws IOException {
         DnsServer started =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty()),
@@ -206,7 +206,7 @@ class DnsServerIT {
         return started;
     }
 
-    private void write(String line) throws IOException {
+    private void writeCorefile(String line) throws IOException {
         Files.writeString(
                 file,
                 """
@@ -222,15 +222,15 @@ class DnsServerIT {
     }
 
     private long ttl() throws IOException {
-        Message answer = ask(port(server), "cart.boutique.svc.clusterset.local.", false);
+        Message answer = query(port(server), "cart.boutique.svc.clusterset.local.", false);
         return answer.getSection(Section.ANSWER).getFirst().getTTL();
     }
 
-    private static int port(DnsServer of) {
-        return of.addresses().get("dns://127.0.0.1:0").getPort();
+    private static int port(DnsServer target) {
+        return target.addresses().get("dns://127.0.0.1:0").getPort();
     }
 
-    private static Message ask(int port, String name, boolean tcp) throws IOException {
+    private static Message query(int port, String name, boolean tcp) throws IOException {
         var resolver = new SimpleResolver("127.0.0.1");
         resolver.setPort(port);
         resolver.setTCP(tcp);

@@ -3,8 +3,8 @@ package dev.portolan.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.StreamClient;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTcpClient;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -34,15 +34,15 @@ import java.util.SplittableRandom;
 class HugeAnswerIT {
     private static final int RECORDS = 100_000;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void isCutOverTcpAndWholeInATransfer() throws Exception {
+    void truncatesTcpResponseButTransfersAllRecords() throws Exception {
         writeZone();
-        try (DnsServer server = serve()) {
+        try (DnsServer server = startServer()) {
             int port = server.addresses().values().iterator().next().getPort();
-            try (var client = StreamClient.to(port)) {
-                Message reply = client.ask(StreamClient.query(1, "all.example.org."));
+            try (var client = DnsTcpClient.connect(port)) {
+                Message reply = client.exchange(DnsTcpClient.query(1, "all.example.org."));
 
                 assertThat(reply.getHeader().getFlag(Flags.TC)).isTrue();
                 assertThat(reply.numBytes()).isBetween(60_000, 65_535);
@@ -64,10 +64,10 @@ class HugeAnswerIT {
         for (int i = 0; i < RECORDS; i++) {
             zone.append("all 60 IN A 10.%d.%d.%d\n".formatted(i >> 16, i >> 8 & 0xff, i & 0xff));
         }
-        Files.writeString(folder.resolve("zone"), zone);
+        Files.writeString(directory.resolve("zone"), zone);
     }
 
-    private DnsServer serve() throws IOException {
+    private DnsServer startServer() throws IOException {
         return DnsServer.start(
                 new DnsOptions(0, "127.0.0.1", Optional.empty()),
                 Corefile.parse(
@@ -81,8 +81,8 @@ class HugeAnswerIT {
                             file %s/zone
                         }
                         """
-                                .formatted(folder)),
-                new MemoryStore(),
+                                .formatted(directory)),
+                new DnsTestStore(),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 () -> Instant.EPOCH,
                 new SplittableRandom(1));

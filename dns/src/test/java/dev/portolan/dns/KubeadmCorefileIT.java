@@ -3,11 +3,11 @@ package dev.portolan.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.portolan.dns.catalog.CatalogObjects;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
-import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -73,7 +73,7 @@ class KubeadmCorefileIT {
             assumeTrue(isFree(port), "port " + port + " is in use or requires root");
         }
         var cluster =
-                new ClusterFixture()
+                new ClusterDnsFixture()
                         .namespace("default")
                         .object(
                                 "Service",
@@ -83,7 +83,7 @@ class KubeadmCorefileIT {
                 DnsServer.start(
                         new DnsOptions(53, ADDRESS, Optional.empty()),
                         Corefile.parse(COREFILE),
-                        CatalogObjects.in(new MemoryStore()),
+                        CatalogListWatcher.forStore(new DnsTestStore()),
                         cluster.source(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
@@ -106,7 +106,7 @@ class KubeadmCorefileIT {
     }
 
     @Test
-    void answersForServices() throws Exception {
+    void resolvesServices() throws Exception {
         assertThat(dig("kubernetes.default.svc.cluster.local"))
                 .contains("kubernetes.default.svc.cluster.local. 30 IN A 10.96.0.1")
                 .anyMatch(line -> line.contains("flags: qr aa rd"));
@@ -119,7 +119,7 @@ class KubeadmCorefileIT {
     }
 
     @Test
-    void answersForPodsAndSaysWhatThereIsNot() throws Exception {
+    void resolvesPodsAndReturnsNxdomainForUnknownService() throws Exception {
         assertThat(dig("+short", "10-1-0-7.default.pod.cluster.local")).containsExactly("10.1.0.7");
         assertThat(dig("nobody.default.svc.cluster.local"))
                 .anyMatch(line -> line.contains("status: NXDOMAIN"))
@@ -134,7 +134,7 @@ class KubeadmCorefileIT {
         List<String> command =
                 new ArrayList<>(List.of("@" + ADDRESS, "+time=5", "+tries=1", "+nocookie"));
         command.addAll(List.of(args));
-        String output = Tool.run("dig", command.toArray(String[]::new));
+        String output = DnsTools.run("dig", command.toArray(String[]::new));
         return output.lines()
                 .map(line -> line.replaceAll("\\s+", " ").trim())
                 .filter(line -> !line.isEmpty())

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.dns.fixture.Servers;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestServers;
+import dev.portolan.dns.fixture.DnsTools;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -46,18 +46,18 @@ import java.util.List;
 class PluginsIT {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> servers = new ArrayList<>();
     private int port;
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable server : open) {
+        for (AutoCloseable server : servers) {
             server.close();
         }
     }
 
     @Test
-    void aclChaosAndNsidAsDigSeesThem() throws Exception {
+    void aclChaosAndNsidWorkWithDig() throws Exception {
         serve(
                 """
                 acl {
@@ -84,41 +84,41 @@ class PluginsIT {
     }
 
     @Test
-    void bufsizeCutsWhatIsLongerWhateverTheClientTakes() throws Exception {
+    void bufsizeOverridesLargerClientPayloadSize() throws Exception {
         serve("bufsize 512\nerratic {\ndrop 0\nlarge\n}");
         var resolver = resolver(false);
         resolver.setIgnoreTruncation(true);
         resolver.setEDNS(0, 4096, 0, List.of());
 
-        Message cut = resolver.send(question("www.example.org."));
-        assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
-        assertThat(cut.numBytes()).isLessThanOrEqualTo(512);
-        assertThat(resolver(true).send(question("www.example.org.")).getSection(Section.ANSWER))
+        Message truncated = resolver.send(query("www.example.org."));
+        assertThat(truncated.getHeader().getFlag(Flags.TC)).isTrue();
+        assertThat(truncated.numBytes()).isLessThanOrEqualTo(512);
+        assertThat(resolver(true).send(query("www.example.org.")).getSection(Section.ANSWER))
                 .hasSize(30);
     }
 
     @Test
-    void cancelDoesNotWaitForever() throws Exception {
+    void cancelEndsSlowQueryWithServfail() throws Exception {
         serve("cancel 50ms\nerratic {\ndelay 1 30s\n}");
 
-        assertThat(resolver(false).send(question("www.example.org.")).getRcode())
+        assertThat(resolver(false).send(query("www.example.org.")).getRcode())
                 .isEqualTo(Rcode.SERVFAIL);
     }
 
     @Test
-    void clientsAreSpreadOverSocketsAndAllAreAnswered() throws Exception {
+    void multisocketAnswersAllClients() throws Exception {
         serve("multisocket 4\nwhoami");
 
         for (int client = 0; client < 40; client++) {
-            assertThat(resolver(false).send(question("www.example.org.")).getRcode())
+            assertThat(resolver(false).send(query("www.example.org.")).getRcode())
                     .isEqualTo(Rcode.NOERROR);
         }
     }
 
     @Test
-    void aConnectionMayAskAsOftenAsTheCorefileSays() throws Exception {
+    void closesConnectionAfterMaxTcpQueries() throws Exception {
         serve("timeouts {\nmaxtcpqueries 2\n}\nwhoami");
-        byte[] query = question("www.example.org.").toWire();
+        byte[] query = query("www.example.org.").toWire();
 
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(10_000);
@@ -134,9 +134,9 @@ class PluginsIT {
     }
 
     @Test
-    void aClientThatDoesNotFetchItsRepliesIsLeft() throws Exception {
+    void disconnectsClientThatDoesNotRead() throws Exception {
         serve("timeouts {\nwrite 1s\n}\nerratic {\ndrop 0\nlarge\n}");
-        byte[] query = question("www.example.org.").toWire();
+        byte[] query = query("www.example.org.").toWire();
 
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             var output = new DataOutputStream(socket.getOutputStream());
@@ -152,7 +152,7 @@ class PluginsIT {
     }
 
     @Test
-    void healthMeasuresItself() throws Exception {
+    void healthRecordsSelfCheckMetrics() throws Exception {
         start(".:0", "health 127.0.0.1:" + freePort() + "\nwhoami");
 
         await().atMost(Duration.ofSeconds(20))
@@ -161,10 +161,10 @@ class PluginsIT {
     }
 
     @Test
-    void queriesThatNobodyTakesAreCounted() throws Exception {
+    void countsQueriesThatMatchNoServerBlock() throws Exception {
         start("example.org:0", "prometheus 127.0.0.1:0\nwhoami");
 
-        assertThat(resolver(false).send(question("www.example.net.")).getRcode())
+        assertThat(resolver(false).send(query("www.example.net.")).getRcode())
                 .isEqualTo(Rcode.REFUSED);
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() ->
@@ -177,13 +177,13 @@ class PluginsIT {
     }
 
     @Test
-    void theMetricsPageSaysWhichCorefileIsInForce() throws Exception {
+    void metricsIncludeDigestOfActiveCorefile() throws Exception {
         DnsServer server = start(".:0", "prometheus 127.0.0.1:0\nreload\nwhoami");
-        URI page = URI.create("http:/" + server.pages().get("prometheus") + "/metrics");
+        URI metricsUri = URI.create("http:/" + server.httpAddresses().get("prometheus") + "/metrics");
         try (HttpClient http = HttpClient.newHttpClient()) {
             assertThat(
                             http.send(
-                                            HttpRequest.newBuilder(page).build(),
+                                            HttpRequest.newBuilder(metricsUri).build(),
                                             HttpResponse.BodyHandlers.ofString())
                                     .body())
                     .contains("coredns_build_info{")
@@ -195,7 +195,7 @@ class PluginsIT {
     }
 
     @Test
-    void metricsAndMetadataNameTheViewThatTookAQuery() throws Exception {
+    void metricsAndMetadataIncludeMatchedView() throws Exception {
         String block =
                 """
                 example.org:0 {
@@ -208,7 +208,7 @@ class PluginsIT {
                     }
                 }
                 """;
-        run(
+        startServer(
                 block.formatted("view first {\nexpr name() == 'a.example.org.'\n}")
                         + block.formatted(""));
 
@@ -228,19 +228,19 @@ class PluginsIT {
 
     private String cname(String name) throws IOException {
         return resolver(false)
-                .send(question(name))
+                .send(query(name))
                 .getSection(Section.ANSWER)
                 .getFirst()
                 .rdataToString();
     }
 
     @Test
-    void aServerThatForwardsToItselfRefusesToGoOn() throws Exception {
-        int free = freePort();
-        DnsServer server = start(".:" + free, "loop\nforward . 127.0.0.1:" + free);
+    void forwardingLoopDisablesServerBlock() throws Exception {
+        int ownPort = freePort();
+        DnsServer server = start(".:" + ownPort, "loop\nforward . 127.0.0.1:" + ownPort);
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> server.unready().contains("loop"));
-        assertThat(resolver(false).send(question("www.example.org.")).getRcode())
+        await().atMost(Duration.ofSeconds(20)).until(() -> server.unreadyPlugins().contains("loop"));
+        assertThat(resolver(false).send(query("www.example.org.")).getRcode())
                 .isEqualTo(Rcode.REFUSED);
     }
 
@@ -255,12 +255,12 @@ class PluginsIT {
     }
 
     private DnsServer start(String key, String directives) throws IOException {
-        return run(key + " {\n" + directives + "\n}\n");
+        return startServer(key + " {\n" + directives + "\n}\n");
     }
 
-    private DnsServer run(String corefile) throws IOException {
-        DnsServer server = Servers.start(corefile, registry);
-        open.add(server);
+    private DnsServer startServer(String corefile) throws IOException {
+        DnsServer server = DnsTestServers.start(corefile, registry);
+        servers.add(server);
         port = server.addresses().values().iterator().next().getPort();
         return server;
     }
@@ -273,7 +273,7 @@ class PluginsIT {
         return resolver;
     }
 
-    private static Message question(String name) throws IOException {
+    private static Message query(String name) throws IOException {
         return Message.newQuery(Record.newRecord(Name.fromString(name), Type.A, DClass.IN));
     }
 
@@ -281,6 +281,6 @@ class PluginsIT {
         List<String> command =
                 new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
         command.addAll(List.of(args));
-        return Tool.run("dig", command.toArray(String[]::new));
+        return DnsTools.run("dig", command.toArray(String[]::new));
     }
 }

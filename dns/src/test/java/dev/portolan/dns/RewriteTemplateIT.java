@@ -2,8 +2,8 @@ package dev.portolan.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.Servers;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestServers;
+import dev.portolan.dns.fixture.DnsTools;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -53,7 +53,7 @@ class RewriteTemplateIT {
 
     @BeforeEach
     void start() throws IOException {
-        server = Servers.start(COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        server = DnsTestServers.start(COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
     }
 
     @AfterEach
@@ -62,14 +62,14 @@ class RewriteTemplateIT {
     }
 
     @Test
-    void anOldNameGetsTheAddressThatTheNewOneSpells() throws Exception {
+    void rewrittenNameResolvesToEncodedAddress() throws Exception {
         assertThat(dig("ip-10-1-2-3.OLD.example.org"))
                 .contains("ip-10-1-2-3.OLD.example.org. 60 IN A 10.1.2.3")
                 .anyMatch(line -> line.contains("flags: qr aa rd;"));
     }
 
     @Test
-    void anAliasIsFollowedThroughTheServer() throws Exception {
+    void resolvesCnameTargetInternally() throws Exception {
         assertThat(dig("alias.example.org"))
                 .contains(
                         "alias.example.org. 7 IN CNAME ip-10-0-0-7.ip.example.org.",
@@ -77,14 +77,14 @@ class RewriteTemplateIT {
     }
 
     @Test
-    void otherNamesAreSaidNotToBe() throws Exception {
+    void returnsNxdomainForOtherNames() throws Exception {
         assertThat(dig("www.example.org"))
                 .anyMatch(line -> line.contains("status: NXDOMAIN"))
                 .anyMatch(line -> line.startsWith("example.org. 60 IN SOA ns.example.org."));
     }
 
     @Test
-    void aViewHasItsOwnAnswers() throws Exception {
+    void viewAppliesOnlyToMatchingClients() throws Exception {
         assertThat(dig("-b", "127.9.0.1", "+short", "a.who.example.org", "TXT"))
                 .containsExactly("\"inside, 127.9.0.1\"");
         assertThat(dig("a.who.example.org", "TXT"))
@@ -99,7 +99,7 @@ class RewriteTemplateIT {
         List<String> command =
                 new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
         command.addAll(List.of(args));
-        String output = Tool.run("dig", command.toArray(String[]::new));
+        String output = DnsTools.run("dig", command.toArray(String[]::new));
         return output.lines()
                 .map(line -> line.replaceAll("\\s+", " ").trim())
                 .filter(line -> !line.isEmpty())

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Certificates;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.StreamClient;
+import dev.portolan.dns.fixture.DnsTestCertificates;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTcpClient;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -49,19 +49,19 @@ import javax.net.ssl.TrustManagerFactory;
  */
 @Timeout(180)
 class SlowClientsIT {
-    private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final int MORE_THAN_TCP_TAKES = 4100;
+    private static final Duration SEND_INTERVAL = Duration.ofMillis(200);
+    private static final int ABOVE_CONNECTION_LIMIT = 4100;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private final List<Socket> slow = new ArrayList<>();
+    private final List<Socket> slowClients = new ArrayList<>();
     private SSLContext tls;
     private DnsServer server;
 
     /**
  * The start of a request. After it, the client repeats the last byte forever.
  */
-    enum Dribble {
+    enum PartialRequest {
         /**
  * A length prefix and the start of a DNS header.
  */
@@ -74,23 +74,23 @@ class SlowClientsIT {
         HTTP_BODY("https", "POST /dns-query HTTP/1.1\r\nhost: a\r\ncontent-length: 9999\r\n\r\n");
 
         private final String scheme;
-        private final String begin;
+        private final String prefix;
 
-        Dribble(String scheme, String begin) {
+        PartialRequest(String scheme, String prefix) {
             this.scheme = scheme;
-            this.begin = begin;
+            this.prefix = prefix;
         }
 
-        byte[] bytes(int at) {
-            return (at == 0 ? begin : begin.substring(begin.length() - 1)).getBytes(ISO_8859_1);
+        byte[] bytes(int round) {
+            return (round == 0 ? prefix : prefix.substring(prefix.length() - 1)).getBytes(ISO_8859_1);
         }
     }
 
     @BeforeEach
     void start() throws Exception {
-        var certificates = new Certificates(folder);
+        var certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");
-        tls = trusting(certificates.authority());
+        tls = trusting(certificates.caFile());
         server =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty()),
@@ -111,8 +111,8 @@ class SlowClientsIT {
                                     tls %1$s/server.pem %1$s/server.key
                                 }
                                 """
-                                        .formatted(folder)),
-                        new MemoryStore(),
+                                        .formatted(directory)),
+                        new DnsTestStore(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
@@ -120,7 +120,7 @@ class SlowClientsIT {
 
     @AfterEach
     void stop() throws IOException {
-        for (Socket socket : slow) {
+        for (Socket socket : slowClients) {
             socket.close();
         }
         server.close();
@@ -128,33 +128,33 @@ class SlowClientsIT {
 
     @ParameterizedTest
     @EnumSource
-    void areHungUpOn(Dribble how) throws Exception {
+    void disconnectsSlowClients(PartialRequest request) throws Exception {
         for (int i = 0; i < 20; i++) {
-            slow.add(how.scheme.equals("https") ? secured() : connect(how.scheme));
+            slowClients.add(request.scheme.equals("https") ? connectTls() : connect(request.scheme));
         }
-        var said = new AtomicInteger();
+        var rounds = new AtomicInteger();
         await().atMost(Duration.ofSeconds(100))
-                .pollInterval(PAUSE)
+                .pollInterval(SEND_INTERVAL)
                 .until(() -> {
-                    int at = said.getAndIncrement();
-                    return slow.stream().noneMatch(socket -> takes(socket, how.bytes(at)));
+                    int round = rounds.getAndIncrement();
+                    return slowClients.stream().noneMatch(socket -> isOpenAfterWrite(socket, request.bytes(round)));
                 });
-        assertThat(ask("dns").getHeader().getID()).isEqualTo(7);
+        assertThat(query("dns").getHeader().getID()).isEqualTo(7);
     }
 
     @Test
-    void makeRoomForOthersWhenThereIsNone() throws Exception {
-        for (int i = 0; i < MORE_THAN_TCP_TAKES; i++) {
-            slow.add(connect("dns"));
+    void evictsIdleConnectionAtConnectionLimit() throws Exception {
+        for (int i = 0; i < ABOVE_CONNECTION_LIMIT; i++) {
+            slowClients.add(connect("dns"));
         }
 
-        assertThat(ask("dns").getHeader().getID()).isEqualTo(7);
+        assertThat(query("dns").getHeader().getID()).isEqualTo(7);
     }
 
     /**
  * Writes bytes and returns true if the server has not closed the connection.
  */
-    private static boolean takes(Socket socket, byte[] next) {
+    private static boolean isOpenAfterWrite(Socket socket, byte[] next) {
         try {
             socket.getOutputStream().write(next);
             socket.setSoTimeout(1);
@@ -173,26 +173,26 @@ class SlowClientsIT {
     /**
  * Connects with retries, because on a busy machine the handshake can exceed the server's read timeout.
  */
-    private Socket secured() throws IOException {
+    private Socket connectTls() throws IOException {
         while (true) {
-            var secured =
+            var socket =
                     (SSLSocket)
                             tls.getSocketFactory()
                                     .createSocket(
                                             connect("https"), "localhost", port("https"), true);
             try {
-                secured.startHandshake();
-                return secured;
+                socket.startHandshake();
+                return socket;
             } catch (SSLException e) {
-                secured.close();
+                socket.close();
             }
         }
     }
 
-    private static SSLContext trusting(Path authority) throws Exception {
+    private static SSLContext trusting(Path caFile) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        try (InputStream input = Files.newInputStream(authority)) {
+        try (InputStream input = Files.newInputStream(caFile)) {
             store.setCertificateEntry(
                     "ca", CertificateFactory.getInstance("X.509").generateCertificate(input));
         }
@@ -207,9 +207,9 @@ class SlowClientsIT {
         return server.addresses().get(scheme + "://127.0.0.1:0").getPort();
     }
 
-    private Message ask(String scheme) throws IOException {
-        try (var client = StreamClient.to(port(scheme))) {
-            return client.ask(StreamClient.query(7, "www.example.org."));
+    private Message query(String scheme) throws IOException {
+        try (var client = DnsTcpClient.connect(port(scheme))) {
+            return client.exchange(DnsTcpClient.query(7, "www.example.org."));
         }
     }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Certificates;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsOverGrpc;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.grpc.CallOptions;
@@ -50,18 +50,18 @@ import java.util.stream.Stream;
  */
 @Timeout(90)
 class TransportsIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private Certificates certificates;
+    private DnsTestCertificates certificates;
     private DnsServer server;
 
     @BeforeEach
     void start() throws Exception {
-        certificates = new Certificates(folder);
+        certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");
-        server = serve("nocert");
+        server = startServer("nocert");
     }
 
     @AfterEach
@@ -70,12 +70,12 @@ class TransportsIT {
     }
 
     @Test
-    void kdigAsksOverTls() throws Exception {
+    void answersKdigOverTls() throws Exception {
         assertThat(kdig("+tls", "tls")).isEqualTo("192.0.2.1\n");
     }
 
     @Test
-    void kdigAsksOverHttps() throws Exception {
+    void answersKdigOverHttps() throws Exception {
         assertThat(kdig("+https", "https")).isEqualTo("192.0.2.1\n");
         assertThat(kdig("+https-get", "https")).isEqualTo("192.0.2.1\n");
     }
@@ -83,20 +83,20 @@ class TransportsIT {
     @Test
     void curlGetsAndPostsOverBothVersionsOfHttp() throws Exception {
         byte[] query = query().toWire();
-        Path file = Files.write(folder.resolve("query"), query);
-        String asked = "?dns=" + Base64.getUrlEncoder().withoutPadding().encodeToString(query);
+        Path file = Files.write(directory.resolve("query"), query);
+        String queryString = "?dns=" + Base64.getUrlEncoder().withoutPadding().encodeToString(query);
 
-        assertThat(curl("/dns-query" + asked, "--http1.1"))
+        assertThat(curl("/dns-query" + queryString, "--http1.1"))
                 .isEqualTo("1.1 200 application/dns-message max-age=77");
-        assertThat(curl("/dns-query" + asked, "--http2"))
+        assertThat(curl("/dns-query" + queryString, "--http2"))
                 .isEqualTo("2 200 application/dns-message max-age=77");
         assertThat(curl("/dns-query", "--http2", "--data-binary", "@" + file))
                 .isEqualTo("2 200 application/dns-message max-age=77");
-        assertAnswer(new Message(Files.readAllBytes(folder.resolve("reply"))));
+        assertAnswer(new Message(Files.readAllBytes(directory.resolve("reply"))));
     }
 
     @Test
-    void whatIsNoQueryGetsTheStatusThatCoreDnsGives() throws Exception {
+    void invalidHttpRequestsGetCoreDnsStatusCodes() throws Exception {
         assertThat(curl("/")).startsWith("2 404");
         assertThat(curl("/dns-query")).startsWith("2 400");
         assertThat(curl("/dns-query?dns=AAAA")).startsWith("2 400");
@@ -111,7 +111,7 @@ class TransportsIT {
     }
 
     @Test
-    void grpcClientsCallCoreDnsOwnService() throws Exception {
+    void servesCoreDnsGrpcService() throws Exception {
         assertAnswer(new Message(call("Query", packet(query().toWire()))));
 
         assertThatThrownBy(() -> call("Query", packet(new byte[] {1, 2, 3})))
@@ -126,7 +126,7 @@ class TransportsIT {
     }
 
     @Test
-    void countsThemByTheirListeners() throws Exception {
+    void countsRequestsPerListener() throws Exception {
         kdig("+tls", "tls");
         kdig("+https", "https");
 
@@ -139,52 +139,52 @@ class TransportsIT {
 
     @Test
     void aRenewedCertificateIsUsedWithoutARestart() throws Exception {
-        assertThat(serial("tls")).isEqualTo("02");
-        assertThat(serial("https")).isEqualTo("02");
+        assertThat(certificateSerial("tls")).isEqualTo("02");
+        assertThat(certificateSerial("https")).isEqualTo("02");
 
         certificates.issue("server", "RSA");
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> serial("tls").equals("03"));
-        await().atMost(Duration.ofSeconds(30)).until(() -> serial("https").equals("03"));
+        await().atMost(Duration.ofSeconds(30)).until(() -> certificateSerial("tls").equals("03"));
+        await().atMost(Duration.ofSeconds(30)).until(() -> certificateSerial("https").equals("03"));
         assertThat(kdig("+https", "https")).isEqualTo("192.0.2.1\n");
     }
 
     @Test
-    void clientsMustShowACertificateWhereTheyAreToldTo() throws Exception {
+    void requiresClientCertificateIfConfigured() throws Exception {
         certificates.issue("client", "EC");
         server.close();
-        server = serve("require_and_verify");
+        server = startServer("require_and_verify");
 
         assertThat(kdig("+tls", "tls")).doesNotContain("192.0.2.1");
         assertThat(
                         kdig(
                                 "+tls",
                                 "tls",
-                                "+tls-certfile=" + folder.resolve("client.pem"),
-                                "+tls-keyfile=" + folder.resolve("client.key")))
+                                "+tls-certfile=" + directory.resolve("client.pem"),
+                                "+tls-keyfile=" + directory.resolve("client.key")))
                 .isEqualTo("192.0.2.1\n");
         assertThat(curl("/dns-query?dns=AAAA")).startsWith("0 000");
         assertThat(
                         curl(
                                 "/dns-query?dns=AAAA",
                                 "--cert",
-                                folder.resolve("client.pem").toString(),
+                                directory.resolve("client.pem").toString(),
                                 "--key",
-                                folder.resolve("client.key").toString()))
+                                directory.resolve("client.key").toString()))
                 .startsWith("2 400");
     }
 
-    private DnsServer serve(String clients) throws IOException {
+    private DnsServer startServer(String clientAuth) throws IOException {
         return DnsServer.start(
                 new DnsOptions(0, "127.0.0.1", Optional.empty()),
-                corefile(clients),
-                new MemoryStore(),
+                corefile(clientAuth),
+                new DnsTestStore(),
                 registry,
                 () -> Instant.EPOCH,
                 new SplittableRandom(1));
     }
 
-    private Corefile corefile(String clients) {
+    private Corefile corefile(String clientAuth) {
         return Corefile.parse(
                 """
                 tls://.:0 https://.:0 grpc://.:0 {
@@ -199,63 +199,63 @@ class TransportsIT {
                     }
                 }
                 """
-                        .formatted(folder, clients));
+                        .formatted(directory, clientAuth));
     }
 
     private int port(String scheme) {
         return server.addresses().get(scheme + "://127.0.0.1:0").getPort();
     }
 
-    private String kdig(String transport, String scheme, String... more) throws Exception {
+    private String kdig(String transport, String scheme, String... extra) throws Exception {
         String[] args = {
             "@127.0.0.1",
             "-p",
             Integer.toString(port(scheme)),
             transport,
-            "+tls-ca=" + certificates.authority(),
+            "+tls-ca=" + certificates.caFile(),
             "+tls-hostname=localhost",
             "+time=5",
             "+retry=0",
             "+short",
             "www.example.org"
         };
-        return Tool.run("kdig", joined(more, args));
+        return DnsTools.run("kdig", concat(extra, args));
     }
 
     /**
  * Runs curl and returns the HTTP version, status, content type and cache control. Saves the body in the file {@code reply}.
  */
-    private String curl(String path, String... more) throws Exception {
+    private String curl(String path, String... extra) throws Exception {
         String[] args = {
             "--silent",
             "--cacert",
-            certificates.authority().toString(),
+            certificates.caFile().toString(),
             "--output",
-            folder.resolve("reply").toString(),
+            directory.resolve("reply").toString(),
             "--header",
             "content-type: application/dns-message",
             "--write-out",
             "%{http_version} %{http_code} %{content_type} %header{cache-control}",
             "https://localhost:" + port("https") + path
         };
-        return Tool.run("curl", joined(args, more));
+        return DnsTools.run("curl", concat(args, extra));
     }
 
-    private static String[] joined(String[] some, String[] more) {
-        return Stream.concat(Arrays.stream(some), Arrays.stream(more)).toArray(String[]::new);
+    private static String[] concat(String[] first, String[] extra) {
+        return Stream.concat(Arrays.stream(first), Arrays.stream(extra)).toArray(String[]::new);
     }
 
-    private String serial(String scheme) throws Exception {
+    private String certificateSerial(String scheme) throws Exception {
         ExternalPrograms.require("openssl");
 
-        String shown =
-                Tool.run(
+        String output =
+                DnsTools.run(
                         "sh",
                         "-c",
                         "openssl s_client -connect 127.0.0.1:"
                                 + port(scheme)
                                 + " </dev/null 2>/dev/null | openssl x509 -noout -serial");
-        return shown.strip().replace("serial=", "");
+        return output.strip().replace("serial=", "");
     }
 
     private static Message query() throws IOException {
@@ -288,7 +288,7 @@ class TransportsIT {
                 NettyChannelBuilder.forAddress("localhost", port("grpc"))
                         .sslContext(
                                 GrpcSslContexts.forClient()
-                                        .trustManager(certificates.authority().toFile())
+                                        .trustManager(certificates.caFile().toFile())
                                         .build())
                         .build();
         try {

@@ -1,12 +1,12 @@
 package dev.portolan.dns;
 
-import static dev.portolan.dns.fixture.Tool.dig;
+import static dev.portolan.dns.fixture.DnsTools.dig;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -42,9 +42,9 @@ class ZoneTransferIT {
     private static final int HOSTS = 10_000;
 
     private static final String SECRET = "c2VjcmV0IG9mIHRoZSB0ZXN0IG9mIHRyYW5zZmVycyE=";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private int port;
     private int secondaryPort;
     private DnsServer primary;
@@ -58,10 +58,10 @@ class ZoneTransferIT {
     void start() throws IOException {
         port = freePort();
         secondaryPort = freePort();
-        write(1);
-        list(1, "example.org.");
+        writeZone(1);
+        writeCatalogZone(1, "example.org.");
         primary =
-                serve(
+                startServer(
                         """
                         example.org:%1$d {
                             bind 127.0.0.1
@@ -84,7 +84,7 @@ class ZoneTransferIT {
                             }
                         }
                         """
-                                .formatted(port, folder, secondaryPort));
+                                .formatted(port, directory, secondaryPort));
     }
 
     @AfterEach
@@ -107,10 +107,10 @@ class ZoneTransferIT {
     }
 
     @Test
-    void everyMessageIsSignedWhereTheQueryIs() throws Exception {
+    void signsEveryMessageOfTsigTransfer() throws Exception {
         int signedPort = freePort();
         try (DnsServer signed =
-                serve(
+                startServer(
                         """
                         example.org:%d {
                             bind 127.0.0.1
@@ -125,7 +125,7 @@ class ZoneTransferIT {
                             }
                         }
                         """
-                                .formatted(signedPort, folder, SECRET))) {
+                                .formatted(signedPort, directory, SECRET))) {
             assertThat(signed.addresses()).hasSize(1);
 
             List<String> lines =
@@ -139,15 +139,15 @@ class ZoneTransferIT {
     }
 
     @Test
-    void digGetsTheSoaAloneWhereItHasTheVersion() throws Exception {
+    void ixfrReturnsOnlySoaIfClientIsCurrent() throws Exception {
         assertThat(dig(port, "+tcp", "+short", "IXFR=1", "example.org")).hasSize(1);
         assertThat(dig(port, "+tcp", "+short", "IXFR=0", "example.org")).hasSize(HOSTS + 4);
     }
 
     @Test
-    void aSecondServerCopiesTheZoneAndHearsOfChanges() throws Exception {
+    void secondaryTransfersZoneAndFollowsNotify() throws Exception {
         try (DnsServer secondary =
-                serve(
+                startServer(
                         """
                         example.org:%d {
                             bind 127.0.0.1
@@ -158,14 +158,14 @@ class ZoneTransferIT {
                         """
                                 .formatted(secondaryPort, port))) {
             assertThat(secondary.addresses()).hasSize(1);
-            followsThePrimary();
+            assertSecondaryTracksPrimary();
         }
     }
 
     @Test
-    void aSecondServerCopiesWhatACatalogueLists() throws Exception {
+    void secondaryTransfersMembersOfCatalogZone() throws Exception {
         try (DnsServer secondary =
-                serve(
+                startServer(
                         """
                         .:%d {
                             bind 127.0.0.1
@@ -177,11 +177,11 @@ class ZoneTransferIT {
                         """
                                 .formatted(secondaryPort, port))) {
             assertThat(secondary.addresses()).hasSize(1);
-            followsThePrimary();
+            assertSecondaryTracksPrimary();
 
-            list(2, "example.com.");
+            writeCatalogZone(2, "example.com.");
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(dig(secondaryPort, "host-9999.example.org"))
                                     .anyMatch(line -> line.contains("status: SERVFAIL")));
@@ -189,10 +189,10 @@ class ZoneTransferIT {
     }
 
     @Test
-    void nsdCopiesTheZoneAndHearsOfChanges() throws Exception {
+    void nsdTransfersZoneAndFollowsNotify() throws Exception {
         Path configuration =
                 Files.writeString(
-                        folder.resolve("nsd.conf"),
+                        directory.resolve("nsd.conf"),
                         """
                         server:
                             ip-address: 127.0.0.1
@@ -214,7 +214,7 @@ class ZoneTransferIT {
                             request-xfr: AXFR 127.0.0.1@%3$d NOKEY
                             allow-notify: 127.0.0.1 NOKEY
                         """
-                                .formatted(secondaryPort, folder, port));
+                                .formatted(secondaryPort, directory, port));
         Process nsd =
                 new ProcessBuilder(
                                 ExternalPrograms.require("nsd").toString(),
@@ -222,31 +222,31 @@ class ZoneTransferIT {
                                 "-c",
                                 configuration.toString())
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("nsd.log").toFile())
+                        .redirectOutput(directory.resolve("nsd.log").toFile())
                         .start();
         try {
-            followsThePrimary();
+            assertSecondaryTracksPrimary();
         } finally {
             nsd.destroy();
             assertThat(nsd.waitFor(20, TimeUnit.SECONDS)).isTrue();
         }
     }
 
-    private void followsThePrimary() throws Exception {
-        await().atMost(PATIENCE)
+    private void assertSecondaryTracksPrimary() throws Exception {
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(dig(secondaryPort, "+short", "host-9999.example.org"))
                                 .containsExactly("10.1.39.15"));
 
-        write(2);
+        writeZone(2);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(dig(secondaryPort, "+short", "host-9999.example.org"))
                                 .containsExactly("10.2.39.15"));
     }
 
-    private void write(int serial) throws IOException {
+    private void writeZone(int serial) throws IOException {
         var zone =
                 new StringBuilder(
                         """
@@ -259,11 +259,11 @@ class ZoneTransferIT {
         for (int i = 0; i < HOSTS; i++) {
             zone.append("host-%d A 10.%d.%d.%d%n".formatted(i, serial, i >> 8, i & 0xff));
         }
-        Path next = Files.writeString(folder.resolve("next"), zone);
-        Files.move(next, folder.resolve("db.example.org"), StandardCopyOption.REPLACE_EXISTING);
+        Path temporary = Files.writeString(directory.resolve("next"), zone);
+        Files.move(temporary, directory.resolve("db.example.org"), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private void list(int serial, String member) throws IOException {
+    private void writeCatalogZone(int serial, String memberZone) throws IOException {
         String catalog =
                 """
                 @        0 SOA invalid. invalid. %d 3600 600 86400 0
@@ -271,16 +271,16 @@ class ZoneTransferIT {
                 version  0 TXT "2"
                 a1.zones 0 PTR %s
                 """
-                        .formatted(serial, member);
-        Path next = Files.writeString(folder.resolve("next"), catalog);
-        Files.move(next, folder.resolve("db.catalog"), StandardCopyOption.REPLACE_EXISTING);
+                        .formatted(serial, memberZone);
+        Path temporary = Files.writeString(directory.resolve("next"), catalog);
+        Files.move(temporary, directory.resolve("db.catalog"), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static DnsServer serve(String corefile) throws IOException {
+    private static DnsServer startServer(String corefile) throws IOException {
         return DnsServer.start(
                 DnsOptions.DEFAULT,
                 Corefile.parse(corefile),
-                new MemoryStore(),
+                new DnsTestStore(),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 InstantSource.system(),
                 new SplittableRandom(1));

@@ -1,11 +1,11 @@
 package dev.portolan.members;
 
-import dev.portolan.members.agent.Peer;
-import dev.portolan.members.apply.Intent;
-import dev.portolan.members.apply.Intents;
+import dev.portolan.members.agent.LatencyPeer;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.connect.ChangedKeys;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.report.FederationPicture;
+import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
@@ -27,39 +27,39 @@ final class AffectedMembers {
 
     /** Returns the members whose inputs differ between two states of the store. */
     static Set<ClusterName> between(
-            FederationPicture before, FederationPicture after, Map<ClusterName, MemberView> views) {
-        if (concernsAll(before, after)) {
+            FederationSnapshot before, FederationSnapshot after, Map<ClusterName, MemberView> views) {
+        if (affectsAllMembers(before, after)) {
             return after.members().keySet();
         }
         Set<ResourceKey> changed =
                 ChangedKeys.between(before.intents().byKey(), after.intents().byKey());
-        Set<ClusterName> affected = involvedWith(changed, after.intents(), views);
-        affected.addAll(involvedWith(changed, before.intents(), Map.of()));
+        Set<ClusterName> affected = hostingAnyOf(changed, after.intents(), views);
+        affected.addAll(hostingAnyOf(changed, before.intents(), Map.of()));
         affected.addAll(ChangedKeys.between(before.members(), after.members()));
         return affected;
     }
 
     /** Returns the members that have, or should have, one of the objects. */
-    static Set<ClusterName> involvedWith(
-            Set<ResourceKey> objects, Intents intents, Map<ClusterName, MemberView> views) {
-        Set<ClusterName> involved = new HashSet<>();
+    static Set<ClusterName> hostingAnyOf(
+            Set<ResourceKey> objects, DesiredState desiredState, Map<ClusterName, MemberView> views) {
+        Set<ClusterName> hosts = new HashSet<>();
         for (ResourceKey key : objects) {
-            Intent intent = intents.byKey().get(key);
-            if (intent != null) {
-                involved.addAll(intent.shares().keySet());
+            DesiredObject desired = desiredState.byKey().get(key);
+            if (desired != null) {
+                hosts.addAll(desired.shares().keySet());
             }
         }
         views.forEach((member, view) -> {
-            if (!involved.contains(member)
+            if (!hosts.contains(member)
                     && objects.stream().anyMatch(view.workloads()::containsKey)) {
-                involved.add(member);
+                hosts.add(member);
             }
         });
-        return involved;
+        return hosts;
     }
 
     /** Imports and the list of peers depend on the spec and the conditions of every member. */
-    private static boolean concernsAll(FederationPicture before, FederationPicture after) {
+    private static boolean affectsAllMembers(FederationSnapshot before, FederationSnapshot after) {
         return !before.exports().equals(after.exports())
                 || !before.exported().equals(after.exported())
                 || !before.intents().namespaces().equals(after.intents().namespaces())
@@ -71,14 +71,14 @@ final class AffectedMembers {
             ClusterName name,
             MemberCluster.Spec spec,
             List<Condition> conditions,
-            Optional<Peer> probe) {}
+            Optional<LatencyPeer> probe) {}
 
-    private static List<PeerState> peerStates(FederationPicture picture) {
-        return picture.members().values().stream()
-                .map(FederationPicture.Member::cluster)
-                .map(one ->
+    private static List<PeerState> peerStates(FederationSnapshot snapshot) {
+        return snapshot.members().values().stream()
+                .map(FederationSnapshot.Member::cluster)
+                .map(member ->
                         new PeerState(
-                                one.name(), one.spec(), one.status().conditions(), Peer.of(one)))
+                                member.name(), member.spec(), member.status().conditions(), LatencyPeer.of(member)))
                 .toList();
     }
 }

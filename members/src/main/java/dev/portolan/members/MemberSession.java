@@ -1,30 +1,30 @@
 package dev.portolan.members;
 
 import dev.portolan.members.agent.AgentObjects;
-import dev.portolan.members.agent.Peer;
+import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.members.apply.ManifestApplier;
-import dev.portolan.members.apply.World;
-import dev.portolan.members.connect.Debounce;
+import dev.portolan.members.apply.ApplyContext;
+import dev.portolan.members.connect.LoopDebouncer;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.Signal;
+import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.imports.ExportReporter;
 import dev.portolan.members.imports.ImportPlanner;
 import dev.portolan.members.observe.ClusterIdentities;
-import dev.portolan.members.observe.FleetBoard;
-import dev.portolan.members.observe.Inventory;
+import dev.portolan.members.observe.MemberStatusCache;
+import dev.portolan.members.observe.MemberInventory;
 import dev.portolan.members.observe.MemberObserver;
 import dev.portolan.members.observe.MemberProber;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.observe.RefusalEvents;
+import dev.portolan.members.observe.PodRefusalEvents;
 import dev.portolan.members.report.AppliedTypes;
-import dev.portolan.members.report.FederationPicture;
-import dev.portolan.members.report.PictureSource;
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.members.report.FederationSnapshotCache;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
-import dev.portolan.model.control.SetAsideEvents;
+import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -50,15 +50,15 @@ final class MemberSession implements AutoCloseable {
     /**
  * The minimum delay before a pass, so that one pass handles a burst of changes.
  */
-    private static final Duration GATHER = Duration.ofMillis(20);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(750);
-    private static final Duration UNTIL_SYNCED = Duration.ofMillis(200);
-    private static final Duration CLOSING = Duration.ofSeconds(5);
+    private static final Duration MAX_DEBOUNCE = Duration.ofMillis(750);
+    private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberConnection connection;
-    private final FleetBoard board;
-    private final PictureSource pictures;
+    private final MemberStatusCache statusCache;
+    private final FederationSnapshotCache snapshots;
     private final FederationUid federation;
     private final MembersOptions options;
     private final Leadership leadership;
@@ -66,17 +66,17 @@ final class MemberSession implements AutoCloseable {
     private final InstantSource clock;
     private final MemberObserver observer;
     private final MemberProber prober;
-    private final RefusalEvents refusals;
+    private final PodRefusalEvents refusalEvents;
     private final ManifestApplier applier;
-    private final ImportPlanner imports;
-    private final ExportReporter exports;
-    private final Signal world = new Signal();
+    private final ImportPlanner importPlanner;
+    private final ExportReporter exportReporter;
+    private final LoopSignal applySignal = new LoopSignal();
     private final List<Thread> loops = new ArrayList<>();
 
     MemberSession(
             MemberConnection connection,
-            FleetBoard board,
-            PictureSource pictures,
+            MemberStatusCache statusCache,
+            FederationSnapshotCache snapshots,
             FederationUid federation,
             ClusterIdentities identities,
             MembersOptions options,
@@ -84,41 +84,41 @@ final class MemberSession implements AutoCloseable {
             EventSink events,
             InstantSource clock) {
         this.connection = connection;
-        this.board = board;
-        this.pictures = pictures;
+        this.statusCache = statusCache;
+        this.snapshots = snapshots;
         this.federation = federation;
         this.options = options;
         this.leadership = leadership;
         this.events = events;
         this.clock = clock;
-        imports =
+        importPlanner =
                 new ImportPlanner(
                         federation,
-                        FederationPicture.MEMORY_PER_NAMESPACE_BYTES,
+                        FederationSnapshot.MEMORY_PER_NAMESPACE_BYTES,
                         namespace ->
                                 warn(
-                                        SetAsideEvents.REASON,
+                                        SkippedObjectReporter.REASON,
                                         "the imports of namespace "
                                                 + namespace
                                                 + " exceed its share of the control node's memory"
                                                 + " and are not updated; export less, or raise"
                                                 + " the Java heap size"));
-        exports = new ExportReporter(connection, clock);
-        observer = new MemberObserver(connection, board, federation, options, clock, this::warn);
-        refusals = new RefusalEvents(events);
+        exportReporter = new ExportReporter(connection, clock);
+        observer = new MemberObserver(connection, statusCache, federation, options, clock, this::warn);
+        refusalEvents = new PodRefusalEvents(events);
         prober =
                 new MemberProber(
                         connection,
-                        board,
+                        statusCache,
                         observer,
                         identities,
                         options,
                         clock,
-                        this::stored,
-                        this::tell);
+                        this::storedMember,
+                        this::recordMemberEvent);
         applier =
                 new ManifestApplier(
-                        connection, federation, options, leadership, clock, this::recordEvent);
+                        connection, federation, options, leadership, clock, this::recordObjectEvent);
     }
 
     MemberConnection connection() {
@@ -126,32 +126,32 @@ final class MemberSession implements AutoCloseable {
     }
 
     MemberSession start() {
-        loops.add(loop("probe", prober::run));
-        loops.add(loop("observe", this::observe));
-        loops.add(loop("apply", this::apply));
+        loops.add(startLoop("probe", prober::run));
+        loops.add(startLoop("observe", this::runObserveLoop));
+        loops.add(startLoop("apply", this::runApplyLoop));
         return this;
     }
 
     /**
  * Wakes the observe and apply loops after a change in the store.
  */
-    void raise() {
-        world.raise();
-        observer.changed().raise();
+    void wake() {
+        applySignal.raise();
+        observer.changeSignal().raise();
     }
 
     /**
  * Wakes only the apply loop, after the observed state of this or another member has changed.
  */
-    void raiseApply() {
-        world.raise();
+    void wakeApplier() {
+        applySignal.raise();
     }
 
     private interface Loop {
         void run() throws InterruptedException;
     }
 
-    private Thread loop(String name, Loop body) {
+    private Thread startLoop(String name, Loop body) {
         return Thread.ofVirtual()
                 .name("member-" + connection.member() + "-" + name)
                 .start(() -> {
@@ -166,28 +166,28 @@ final class MemberSession implements AutoCloseable {
                                     connection.member(),
                                     name,
                                     e);
-                            pause();
+                            backOff();
                         }
                     }
                 });
     }
 
-    private void pause() {
+    private void backOff() {
         try {
-            Thread.sleep(options.retryCeiling());
+            Thread.sleep(options.maxBackoff());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void observe() throws InterruptedException {
+    private void runObserveLoop() throws InterruptedException {
         boolean synced = false;
-        var debounce = new Debounce(GATHER, LONGEST_PAUSE);
+        var debouncer = new LoopDebouncer(BATCH_DELAY, MAX_DEBOUNCE);
         while (true) {
-            observer.changed().await(synced ? options.resync() : UNTIL_SYNCED);
-            debounce.beforePass();
-            FederationPicture picture = pictures.get();
-            var stored = Optional.ofNullable(picture.members().get(connection.member()));
+            observer.changeSignal().await(synced ? options.resyncInterval() : SYNC_POLL_INTERVAL);
+            debouncer.beforePass();
+            FederationSnapshot snapshot = snapshots.get();
+            var stored = Optional.ofNullable(snapshot.members().get(connection.member()));
             var appliedTypes =
                     stored.map(member -> AppliedTypes.read(member.cluster().status()))
                             .orElse(Set.of());
@@ -195,76 +195,76 @@ final class MemberSession implements AutoCloseable {
             synced =
                     observer.observe(
                             new MemberObserver.Context(
-                                    picture.intents(), picture.exports(), gateway, appliedTypes));
-            debounce.afterPass();
-            if (synced && leadership.leading().isPresent()) {
-                refusals.record(board.view(connection.member()), picture.intents());
-                exports.report(
+                                    snapshot.intents(), snapshot.exports(), gateway, appliedTypes));
+            debouncer.afterPass();
+            if (synced && leadership.leaderTerm().isPresent()) {
+                refusalEvents.record(statusCache.view(connection.member()), snapshot.intents());
+                exportReporter.report(
                         observer.exports(),
-                        board.view(connection.member()).services(),
-                        picture.exported());
+                        statusCache.view(connection.member()).services(),
+                        snapshot.exported());
             }
         }
     }
 
-    private void apply() throws InterruptedException {
+    private void runApplyLoop() throws InterruptedException {
         while (true) {
-            world.await(applier.hasFailures() ? options.retryFloor() : options.resync());
-            Thread.sleep(GATHER);
-            MemberView view = board.view(connection.member());
-            FederationPicture picture = pictures.get();
-            FederationPicture.Member member = picture.members().get(connection.member());
-            if (leadership.leading().isPresent()
+            applySignal.await(applier.hasFailures() ? options.initialBackoff() : options.resyncInterval());
+            Thread.sleep(BATCH_DELAY);
+            MemberView view = statusCache.view(connection.member());
+            FederationSnapshot snapshot = snapshots.get();
+            FederationSnapshot.Member member = snapshot.members().get(connection.member());
+            if (leadership.leaderTerm().isPresent()
                     && view.health().acceptsWrites()
                     && view.observed()
                     && member != null) {
-                Map<ResourceKey, String> problems = applier.pass(worldOf(picture, member, view));
-                board.setProblems(connection.member(), problems);
+                Map<ResourceKey, String> problems = applier.reconcile(applyContext(snapshot, member, view));
+                statusCache.setProblems(connection.member(), problems);
                 if (applier.hasBacklog()) {
-                    world.raise();
+                    applySignal.raise();
                 }
             }
         }
     }
 
-    private World worldOf(
-            FederationPicture picture, FederationPicture.Member stored, MemberView view) {
+    private ApplyContext applyContext(
+            FederationSnapshot snapshot, FederationSnapshot.Member stored, MemberView view) {
         MemberCluster member = stored.cluster();
-        return new World(
+        return new ApplyContext(
                 member.name(),
                 member.spec().storageClasses(),
-                picture.intents(),
-                derived(picture, member, view),
-                view.carried(),
-                board.copies(),
+                snapshot.intents(),
+                derivedObjects(snapshot, member, view),
+                view.managedObjects(),
+                statusCache.replicaCounts(),
                 view.facts(),
-                Adoption.isAllowedBy(stored.object().content()));
+                WorkloadAdoption.isAllowedBy(stored.object().content()));
     }
 
-    private Map<ResourceKey, Document> derived(
-            FederationPicture picture, MemberCluster member, MemberView view) {
+    private Map<ResourceKey, Document> derivedObjects(
+            FederationSnapshot snapshot, MemberCluster member, MemberView view) {
         Map<ClusterName, MemberCluster> members = new HashMap<>();
-        picture.members().forEach((name, other) -> members.put(name, other.cluster()));
+        snapshot.members().forEach((name, other) -> members.put(name, other.cluster()));
         var importer =
                 new ImportPlanner.Importer(
                         member,
                         view.namespaces(),
-                        view.inventory().map(Inventory::apis).orElse(member.status().apis()),
-                        view.carried());
+                        view.inventory().map(MemberInventory::apis).orElse(member.status().apis()),
+                        view.managedObjects());
         Map<ResourceKey, Document> derived =
                 new HashMap<>(
-                        imports.derivedFor(importer, picture.exported(), members, clock.instant()));
-        derived.put(AgentObjects.PEERS, peers(picture));
+                        importPlanner.plan(importer, snapshot.exported(), members, clock.instant()));
+        derived.put(AgentObjects.PEERS, peersConfigMap(snapshot));
         return derived;
     }
 
     /**
  * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the agent skips its own entry.
  */
-    private Document peers(FederationPicture picture) {
-        List<Peer> peers =
-                picture.members().values().stream()
-                        .flatMap(member -> Peer.of(member.cluster()).stream())
+    private Document peersConfigMap(FederationSnapshot snapshot) {
+        List<LatencyPeer> peers =
+                snapshot.members().values().stream()
+                        .flatMap(member -> LatencyPeer.of(member.cluster()).stream())
                         .toList();
         var object =
                 Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "ConfigMap");
@@ -272,32 +272,32 @@ final class MemberSession implements AutoCloseable {
                 object.withObject("/metadata")
                         .put("namespace", AgentObjects.PEERS.namespace().name())
                         .put("name", AgentObjects.PEERS.name());
-        metadata.withObject("/labels").put(Marks.DERIVED, "peers");
+        metadata.withObject("/labels").put(ManagedMetadata.DERIVED, "peers");
         object.withObject("/data").put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
-        return Marks.stamp(Document.owning(object), federation);
+        return ManagedMetadata.stamp(Document.wrap(object), federation);
     }
 
-    private Optional<MemberCluster> stored() {
-        return Optional.ofNullable(pictures.get().members().get(connection.member()))
-                .map(FederationPicture.Member::cluster);
+    private Optional<MemberCluster> storedMember() {
+        return Optional.ofNullable(snapshots.get().members().get(connection.member()))
+                .map(FederationSnapshot.Member::cluster);
     }
 
-    private void recordEvent(
+    private void recordObjectEvent(
             ResourceKey key, EventSink.Severity severity, String reason, String message) {
-        var intent = pictures.get().intents().byKey().get(key);
-        if (intent != null) {
-            events.record(intent.template(), severity, reason, message);
+        var desired = snapshots.get().intents().byKey().get(key);
+        if (desired != null) {
+            events.record(desired.template(), severity, reason, message);
         } else {
-            tell(severity, reason, key + ": " + message);
+            recordMemberEvent(severity, reason, key + ": " + message);
         }
     }
 
     private void warn(String reason, String message) {
-        tell(EventSink.Severity.Warning, reason, message);
+        recordMemberEvent(EventSink.Severity.Warning, reason, message);
     }
 
-    private void tell(EventSink.Severity severity, String reason, String message) {
-        FederationPicture.Member member = pictures.get().members().get(connection.member());
+    private void recordMemberEvent(EventSink.Severity severity, String reason, String message) {
+        FederationSnapshot.Member member = snapshots.get().members().get(connection.member());
         if (member != null) {
             events.record(member.object(), severity, reason, message);
         }
@@ -308,7 +308,7 @@ final class MemberSession implements AutoCloseable {
         loops.forEach(Thread::interrupt);
         for (Thread loop : loops) {
             try {
-                if (!loop.join(CLOSING)) {
+                if (!loop.join(CLOSE_TIMEOUT)) {
                     LOG.warn(
                             "event=member-loop-stop-slow member={} loop={}",
                             connection.member(),

@@ -7,21 +7,21 @@ import java.time.Duration;
  * @param heartbeatTimeout the time after which a member with failing probes is not Ready, and an agent without a heartbeat is lost
  * @param probeInterval the time between probes of a healthy member
  * @param requestTimeout the limit for one API request, including the time to connect
- * @param retryFloor the delay before the first retry; it doubles with each failure
- * @param retryCeiling the maximum delay before a retry
- * @param resync the maximum time between full passes, even without watch events
- * @param probation the time after an outage during which a member's old pods do not count as ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
- * @param concurrentRequests the maximum number of writes in flight to one member
+ * @param initialBackoff the delay before the first retry; it doubles with each failure
+ * @param maxBackoff the maximum delay before a retry
+ * @param resyncInterval the maximum time between full passes, even without watch events
+ * @param probationPeriod the time after an outage during which a member's old pods do not count as ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
+ * @param maxConcurrentWrites the maximum number of writes in flight to one member
  */
 public record MembersOptions(
         Duration heartbeatTimeout,
         Duration probeInterval,
         Duration requestTimeout,
-        Duration retryFloor,
-        Duration retryCeiling,
-        Duration resync,
-        Duration probation,
-        int concurrentRequests) {
+        Duration initialBackoff,
+        Duration maxBackoff,
+        Duration resyncInterval,
+        Duration probationPeriod,
+        int maxConcurrentWrites) {
     public static final MembersOptions DEFAULTS =
             new MembersOptions(
                     Duration.ofSeconds(30),
@@ -52,24 +52,24 @@ public record MembersOptions(
             throw new IllegalArgumentException(
                     "probeInterval " + probeInterval + " must be shorter than heartbeatTimeout " + heartbeatTimeout + "; otherwise every member times out between probes");
         }
-        if (concurrentRequests < 1) {
+        if (maxConcurrentWrites < 1) {
             throw new IllegalArgumentException(
-                    "maxConcurrentWrites must be at least 1, not " + concurrentRequests);
+                    "maxConcurrentWrites must be at least 1, not " + maxConcurrentWrites);
         }
     }
 
     /**
  * Returns a copy with a different heartbeat timeout and probe interval.
  */
-    public MembersOptions watching(Duration lostAfter, Duration every) {
+    public MembersOptions withFailureDetection(Duration newHeartbeatTimeout, Duration newProbeInterval) {
         return new MembersOptions(
-                lostAfter,
-                every,
+                newHeartbeatTimeout,
+                newProbeInterval,
                 requestTimeout,
-                retryFloor,
-                retryCeiling,
-                resync,
-                probation,
-                concurrentRequests);
+                initialBackoff,
+                maxBackoff,
+                resyncInterval,
+                probationPeriod,
+                maxConcurrentWrites);
     }
 }

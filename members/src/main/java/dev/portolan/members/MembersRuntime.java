@@ -1,16 +1,16 @@
 package dev.portolan.members;
 
-import dev.portolan.members.connect.Debounce;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.LoopDebouncer;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.MemberDirectory;
-import dev.portolan.members.connect.StoreSignal;
+import dev.portolan.members.connect.MemberConnectionRegistry;
+import dev.portolan.members.connect.StoreChangeSignal;
 import dev.portolan.members.connect.TokenRenewal;
 import dev.portolan.members.observe.ClusterIdentities;
-import dev.portolan.members.observe.FleetBoard;
+import dev.portolan.members.observe.MemberStatusCache;
 import dev.portolan.members.pull.AgentTunnels;
-import dev.portolan.members.report.PictureSource;
-import dev.portolan.members.report.Reporter;
+import dev.portolan.members.report.FederationSnapshotCache;
+import dev.portolan.members.report.MemberStatusReporter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
@@ -37,30 +37,30 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
-    private static final Duration CLOSING = Duration.ofSeconds(5);
+    private static final Duration MAX_DEBOUNCE = Duration.ofMillis(250);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
  * Resource types that change often and do not affect any member.
  */
-    private static final Set<ResourceType> NOISE = Set.of(ResourceType.EVENTS, ResourceType.LEASES);
+    private static final Set<ResourceType> IGNORED_TYPES = Set.of(ResourceType.EVENTS, ResourceType.LEASES);
 
     private final FederationUid federation;
     private final MembersOptions options;
     private final Leadership leadership;
     private final EventSink events;
     private final InstantSource clock;
-    private final MemberClients clients;
+    private final MemberClientFactory clients;
     private final AgentTunnels tunnels;
-    private final MemberDirectory directory;
+    private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
-    private final PictureSource pictures;
-    private final FleetBoard board = new FleetBoard();
+    private final FederationSnapshotCache snapshots;
+    private final MemberStatusCache statusCache = new MemberStatusCache();
     private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
-    private final Map<ClusterName, String> unusable = new HashMap<>();
-    private final SessionWaker waker = new SessionWaker(sessions, board);
-    private final StoreSignal changes;
-    private final Reporter reporter;
+    private final Map<ClusterName, String> unusableMessages = new HashMap<>();
+    private final SessionWaker waker = new SessionWaker(sessions, statusCache);
+    private final StoreChangeSignal storeChanges;
+    private final MemberStatusReporter reporter;
     private final List<Thread> loops;
 
     private MembersRuntime(
@@ -75,29 +75,29 @@ public final class MembersRuntime implements AutoCloseable {
         this.leadership = leadership;
         this.events = events;
         this.clock = clock;
-        clients = new MemberClients(options.requestTimeout());
+        clients = new MemberClientFactory(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
-        directory = new MemberDirectory(store, clients, tunnels::proxyFor, options);
+        connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
         identities = new ClusterIdentities(store);
-        pictures = new PictureSource(store);
-        changes = new StoreSignal(store, List.of(), this::matters);
+        snapshots = new FederationSnapshotCache(store);
+        storeChanges = new StoreChangeSignal(store, List.of(), this::isRelevant);
         reporter =
-                new Reporter(
-                        store, leadership, events, board, pictures, federation, options, clock);
+                new MemberStatusReporter(
+                        store, leadership, events, statusCache, snapshots, federation, options, clock);
         leadership.onChange(() -> {
             waker.invalidate();
-            changes.raise();
+            storeChanges.raise();
         });
-        board.onChange(waker::viewChanged);
+        statusCache.addListener(waker::onViewChanged);
         loops =
                 List.of(
-                        Thread.ofVirtual().name("members-changes").start(this::follow),
+                        Thread.ofVirtual().name("members-changes").start(this::watchStore),
                         Thread.ofVirtual().name("members-reporter").start(reporter::run),
                         Thread.ofVirtual()
                                 .name("members-tokens")
                                 .start(
                                         new TokenRenewal(
-                                                        store, directory, leadership, events, clock)
+                                                        store, connections, leadership, events, clock)
                                                 ::run));
     }
 
@@ -118,15 +118,15 @@ public final class MembersRuntime implements AutoCloseable {
  * Returns the port through which other modules read and write objects in member clusters.
  */
     public MemberPort port() {
-        return directory;
+        return connections;
     }
 
-    private boolean matters(WatchEvent event) {
-        boolean matters = !NOISE.contains(event.object().key().type());
-        if (matters && event.type() == WatchEvent.Type.DELETED) {
+    private boolean isRelevant(WatchEvent event) {
+        boolean relevant = !IGNORED_TYPES.contains(event.object().key().type());
+        if (relevant && event.type() == WatchEvent.Type.DELETED) {
             waker.invalidate(); // any member may retain a claim or a Job until its template is deleted
         }
-        return matters;
+        return relevant;
     }
 
     /**
@@ -136,15 +136,15 @@ public final class MembersRuntime implements AutoCloseable {
         return tunnels;
     }
 
-    private void follow() {
-        var debounce = new Debounce(Duration.ZERO, LONGEST_PAUSE);
+    private void watchStore() {
+        var debouncer = new LoopDebouncer(Duration.ZERO, MAX_DEBOUNCE);
         try {
             while (true) {
-                changes.await(options.resync());
-                debounce.beforePass();
-                pictures.invalidate();
+                storeChanges.await(options.resyncInterval());
+                debouncer.beforePass();
+                snapshots.invalidate();
                 refresh();
-                debounce.afterPass();
+                debouncer.afterPass();
             }
         } catch (InterruptedException e) {
             LOG.debug("event=members-stopped");
@@ -153,11 +153,11 @@ public final class MembersRuntime implements AutoCloseable {
 
     private void refresh() {
         try {
-            directory.refresh(this::endSession);
-            if (leadership.leading().isPresent()) {
-                lead();
-                waker.storeChanged(pictures.get());
-                reporter.raise();
+            connections.refresh(this::endSession);
+            if (leadership.leaderTerm().isPresent()) {
+                reconcileSessions();
+                waker.onStoreChanged(snapshots.get());
+                reporter.wake();
             } else {
                 stopLeading();
             }
@@ -171,29 +171,29 @@ public final class MembersRuntime implements AutoCloseable {
         }
     }
 
-    private void lead() {
-        Set<ClusterName> gone = new TreeSet<>(board.all().keySet());
-        gone.addAll(sessions.keySet());
-        gone.removeAll(directory.names());
-        gone.forEach(this::forget);
-        for (ClusterName name : directory.names()) {
-            switch (directory.find(name).orElseThrow()) {
-                case MemberDirectory.Open(MemberConnection connection, var _) ->
-                        attend(name, connection);
-                case MemberDirectory.Unusable unusable -> giveUp(name, unusable);
+    private void reconcileSessions() {
+        Set<ClusterName> removed = new TreeSet<>(statusCache.all().keySet());
+        removed.addAll(sessions.keySet());
+        removed.removeAll(connections.names());
+        removed.forEach(this::removeMember);
+        for (ClusterName name : connections.names()) {
+            switch (connections.find(name).orElseThrow()) {
+                case MemberConnectionRegistry.Open(MemberConnection connection, var _) ->
+                        ensureSession(name, connection);
+                case MemberConnectionRegistry.Unusable failure -> markUnusable(name, failure);
             }
         }
     }
 
-    private void attend(ClusterName name, MemberConnection connection) {
-        unusable.remove(name);
+    private void ensureSession(ClusterName name, MemberConnection connection) {
+        unusableMessages.remove(name);
         sessions.computeIfAbsent(
                 name,
                 _ ->
                         new MemberSession(
                                         connection,
-                                        board,
-                                        pictures,
+                                        statusCache,
+                                        snapshots,
                                         federation,
                                         identities,
                                         options,
@@ -203,40 +203,40 @@ public final class MembersRuntime implements AutoCloseable {
                                 .start());
     }
 
-    private void giveUp(ClusterName name, MemberDirectory.Unusable why) {
+    private void markUnusable(ClusterName name, MemberConnectionRegistry.Unusable failure) {
         endSession(name);
-        board.setUnusable(name, why.reason(), why.message());
-        if (!why.message().equals(unusable.put(name, why.message()))) {
-            var member = pictures.get().members().get(name);
+        statusCache.setUnusable(name, failure.reason(), failure.message());
+        if (!failure.message().equals(unusableMessages.put(name, failure.message()))) {
+            var member = snapshots.get().members().get(name);
             if (member != null) {
                 events.record(
                         member.object(),
                         EventSink.Severity.Warning,
-                        why.reason().name(),
-                        why.message());
+                        failure.reason().name(),
+                        failure.message());
             }
         }
     }
 
     private void endSession(ClusterName name) {
-        MemberSession running = sessions.remove(name);
-        if (running != null) {
-            running.close();
+        MemberSession session = sessions.remove(name);
+        if (session != null) {
+            session.close();
         }
     }
 
-    private void forget(ClusterName name) {
+    private void removeMember(ClusterName name) {
         endSession(name);
-        unusable.remove(name);
-        board.remove(name);
+        unusableMessages.remove(name);
+        statusCache.remove(name);
     }
 
     private void stopLeading() {
-        for (ClusterName name : board.all().keySet()) {
-            forget(name);
+        for (ClusterName name : statusCache.all().keySet()) {
+            removeMember(name);
         }
         for (ClusterName name : Set.copyOf(sessions.keySet())) {
-            forget(name);
+            removeMember(name);
         }
     }
 
@@ -245,16 +245,16 @@ public final class MembersRuntime implements AutoCloseable {
         loops.forEach(Thread::interrupt);
         for (Thread loop : loops) {
             try {
-                if (!loop.join(CLOSING)) {
+                if (!loop.join(CLOSE_TIMEOUT)) {
                     LOG.warn("event=members-stop-slow loop={}", loop.getName());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
-        changes.close();
+        storeChanges.close();
         stopLeading();
-        directory.close();
+        connections.close();
         clients.close();
     }
 }

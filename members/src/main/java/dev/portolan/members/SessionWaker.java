@@ -1,7 +1,7 @@
 package dev.portolan.members;
 
-import dev.portolan.members.observe.FleetBoard;
-import dev.portolan.members.report.FederationPicture;
+import dev.portolan.members.observe.MemberStatusCache;
+import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -18,19 +18,19 @@ import java.util.function.Consumer;
  */
 final class SessionWaker {
     private final Map<ClusterName, MemberSession> sessions;
-    private final FleetBoard board;
+    private final MemberStatusCache statusCache;
     private final AtomicBoolean wakeAll = new AtomicBoolean();
-    private volatile @Nullable FederationPicture last;
+    private volatile @Nullable FederationSnapshot lastSnapshot;
 
     /**
      * @param sessions a live view of the running sessions
      */
-    SessionWaker(Map<ClusterName, MemberSession> sessions, FleetBoard board) {
+    SessionWaker(Map<ClusterName, MemberSession> sessions, MemberStatusCache statusCache) {
         this.sessions = sessions;
-        this.board = board;
+        this.statusCache = statusCache;
     }
 
-    /** Makes the next {@link #storeChanged} wake every session. */
+    /** Makes the next {@link #onStoreChanged} wake every session. */
     void invalidate() {
         wakeAll.set(true);
     }
@@ -38,26 +38,26 @@ final class SessionWaker {
     /**
  * Wakes the sessions whose inputs differ from the previous snapshot. Only one thread may call it.
  */
-    void storeChanged(FederationPicture picture) {
-        FederationPicture before = last;
-        last = picture;
+    void onStoreChanged(FederationSnapshot snapshot) {
+        FederationSnapshot before = lastSnapshot;
+        lastSnapshot = snapshot;
         wake(
                 wakeAll.getAndSet(false) || before == null
                         ? sessions.keySet()
-                        : AffectedMembers.between(before, picture, board.all()),
-                MemberSession::raise);
+                        : AffectedMembers.between(before, snapshot, statusCache.all()),
+                MemberSession::wake);
     }
 
     /**
  * Wakes the apply loop of the member, and of other members that may be waiting for its replicas.
  */
-    void viewChanged(ClusterName member, Set<ResourceKey> changedCopies) {
-        wake(Set.of(member), MemberSession::raiseApply);
-        FederationPicture picture = last;
-        if (picture != null && !changedCopies.isEmpty()) {
+    void onViewChanged(ClusterName member, Set<ResourceKey> changedCopies) {
+        wake(Set.of(member), MemberSession::wakeApplier);
+        FederationSnapshot snapshot = lastSnapshot;
+        if (snapshot != null && !changedCopies.isEmpty()) {
             wake(
-                    AffectedMembers.involvedWith(changedCopies, picture.intents(), board.all()),
-                    MemberSession::raiseApply);
+                    AffectedMembers.hostingAnyOf(changedCopies, snapshot.intents(), statusCache.all()),
+                    MemberSession::wakeApplier);
         }
     }
 

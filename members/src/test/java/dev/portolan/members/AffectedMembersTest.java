@@ -2,9 +2,9 @@ package dev.portolan.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.apply.Intent;
-import dev.portolan.members.apply.Intents;
-import dev.portolan.members.report.FederationPicture;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
@@ -25,63 +25,63 @@ import java.util.TreeMap;
 class AffectedMembersTest {
     private static final String SPEC = "'spec': {'endpoint': 'https://x:1'}";
 
-    private final Map<ClusterName, FederationPicture.Member> members = new TreeMap<>();
+    private final Map<ClusterName, FederationSnapshot.Member> members = new TreeMap<>();
     private Map<ClusterName, Integer> shares = Map.of(new ClusterName("a"), 1);
 
     @BeforeEach
-    void join() {
-        List.of("a", "b", "c").forEach(name -> member(name, SPEC));
+    void addMembers() {
+        List.of("a", "b", "c").forEach(name -> putMember(name, SPEC));
     }
 
     @Test
-    void aMoveWakesItsSourceAndItsTarget() {
+    void moveWakesSourceAndTargetMembers() {
         assertThat(wokenBy(() -> shares = Map.of(new ClusterName("b"), 1))).containsOnly("a", "b");
     }
 
     @Test
-    void anInventoryWakesOnlyItsMember() {
+    void inventoryChangeWakesOnlyItsMember() {
         assertThat(
                         wokenBy(() ->
-                                member("c", SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}")))
+                                putMember("c", SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}")))
                 .containsOnly("c");
     }
 
     @Test
-    void aConditionOrANewMemberWakesAll() {
+    void conditionChangeOrNewMemberWakesAllMembers() {
         assertThat(
                         wokenBy(() ->
-                                member(
+                                putMember(
                                         "c",
                                         SPEC + ", 'status': {'conditions': [{'type': 'Ready'}]}")))
                 .hasSize(3);
-        assertThat(wokenBy(() -> member("d", SPEC))).hasSize(4);
+        assertThat(wokenBy(() -> putMember("d", SPEC))).hasSize(4);
     }
 
     private List<String> wokenBy(Runnable change) {
-        FederationPicture before = picture();
+        FederationSnapshot before = snapshot();
         change.run();
-        return AffectedMembers.between(before, picture(), Map.of()).stream()
+        return AffectedMembers.between(before, snapshot(), Map.of()).stream()
                 .map(ClusterName::value)
                 .toList();
     }
 
-    private void member(String name, String fields) {
-        Document content = Objects.json("{'metadata': {'name': '" + name + "'}, " + fields + "}");
+    private void putMember(String name, String fields) {
+        Document content = MemberTestManifests.json("{'metadata': {'name': '" + name + "'}, " + fields + "}");
         MemberCluster member = MemberCluster.read(content);
         var stored =
                 new StoredObject(
                         MemberCluster.key(member.name()), Revision.ZERO, Revision.ZERO, content);
-        members.put(member.name(), new FederationPicture.Member(stored, member));
+        members.put(member.name(), new FederationSnapshot.Member(stored, member));
     }
 
-    private FederationPicture picture() {
+    private FederationSnapshot snapshot() {
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
         var template = new StoredObject(key, Revision.ZERO, Revision.ZERO, Document.empty());
-        var intents = new Intents(Map.of(key, new Intent(template, 1, shares)), _ -> true);
-        return new FederationPicture(
+        var desiredState = new DesiredState(Map.of(key, new DesiredObject(template, 1, shares)), _ -> true);
+        return new FederationSnapshot(
                 new TreeMap<>(members),
                 Map.of(),
-                intents,
+                desiredState,
                 List.of(),
                 Map.of(),
                 List.of(),

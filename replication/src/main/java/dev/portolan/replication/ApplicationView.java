@@ -4,9 +4,9 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -31,7 +31,7 @@ public record ApplicationView(
         ProtectedApplication application,
         Optional<ReplicationPolicy> policy,
         Optional<Placement> placement,
-        List<Verdict> verdicts,
+        List<PlacementVerdict> verdicts,
         Map<ClusterName, MemberCluster> members,
         List<GroupView> groups) {
     public ApplicationView {
@@ -45,31 +45,31 @@ public record ApplicationView(
  * @param claims the group's claims, with federation-level storage class names
  * @param grant the current epoch and primary, from a linearizable read
  * @param reachable the members that responded to the request for their VolumeGroup
- * @param parts the VolumeGroup object of each reachable member that has one
+ * @param volumeGroups the VolumeGroup object of each reachable member that has one
  */
     public record GroupView(
             GroupName name,
             List<ClaimStorage> claims,
             Optional<Grant> grant,
-            Optional<SeenLease> lease,
+            Optional<ObservedLease> lease,
             Set<ClusterName> reachable,
-            Map<ClusterName, VolumeGroup> parts) {
+            Map<ClusterName, VolumeGroup> volumeGroups) {
         public GroupView {
             claims = List.copyOf(claims);
             reachable = Set.copyOf(reachable);
-            parts = Map.copyOf(parts);
+            volumeGroups = Map.copyOf(volumeGroups);
         }
     }
 
     /**
  * A lease and the revision at which it was read.
  */
-    public record SeenLease(VolumeLease lease, Revision revision) {}
+    public record ObservedLease(VolumeLease lease, Revision revision) {}
 
     /**
  * Returns the cluster that runs the workload. There is only one writer, so the cluster with the most replicas wins; ties are broken by name.
  */
-    Optional<ClusterName> placedOn() {
+    Optional<ClusterName> placedCluster() {
         return placement.stream()
                 .flatMap(placed -> placed.spec().clusters().stream())
                 .filter(share -> share.replicas() > 0)

@@ -33,12 +33,12 @@ final class ClaimFinder {
 
     /**
  * Returns the workload's claims that match the selector, sorted by name, with federation-level storage class names.
- * @param claims looks up a stored PersistentVolumeClaim by name
+ * @param claimLookup looks up a stored PersistentVolumeClaim by name
  */
     static List<ClaimStorage> find(
             Document workload,
             LabelSelector selector,
-            Function<String, Optional<Document>> claims) {
+            Function<String, Optional<Document>> claimLookup) {
         List<ClaimStorage> found = new ArrayList<>();
         int replicas =
                 workload.has("spec", "replicas") ? workload.at("spec", "replicas").asInt() : 1;
@@ -54,22 +54,22 @@ final class ClaimFinder {
                 MAX_TEMPLATE_BYTES);
         SizeLimit.requireWeight(
                 "spec.selector", workload.at("spec", "selector"), MAX_TEMPLATE_BYTES);
-        Map<String, String> own = workload.textMap("spec", "selector", "matchLabels");
+        Map<String, String> selectorLabels = workload.textMap("spec", "selector", "matchLabels");
         for (JsonNode template : workload.items("spec", "volumeClaimTemplates")) {
             Map<String, String> labels = labels(template);
-            labels.putAll(own);
+            labels.putAll(selectorLabels);
             String prefix =
                     template.path("metadata").path("name").asText() + "-" + workload.name() + "-";
             for (int ordinal = 0; ordinal < replicas; ordinal++) {
-                found.add(storage(prefix + ordinal, template.path("spec"), labels));
+                found.add(toClaimStorage(prefix + ordinal, template.path("spec"), labels));
             }
         }
         for (JsonNode volume : workload.items("spec", "template", "spec", "volumes")) {
             String name = volume.path("persistentVolumeClaim").path("claimName").asText();
             if (!name.isEmpty()) {
                 JsonNode claim =
-                        claims.apply(name).map(Document::node).orElse(MissingNode.getInstance());
-                found.add(storage(name, claim.path("spec"), labels(claim)));
+                        claimLookup.apply(name).map(Document::node).orElse(MissingNode.getInstance());
+                found.add(toClaimStorage(name, claim.path("spec"), labels(claim)));
             }
         }
         return found.stream()
@@ -87,14 +87,14 @@ final class ClaimFinder {
         return labels;
     }
 
-    private static ClaimStorage storage(String name, JsonNode spec, Map<String, String> labels) {
-        List<String> modes = new ArrayList<>();
-        spec.path("accessModes").forEach(mode -> modes.add(mode.asText()));
+    private static ClaimStorage toClaimStorage(String name, JsonNode spec, Map<String, String> labels) {
+        List<String> accessModes = new ArrayList<>();
+        spec.path("accessModes").forEach(mode -> accessModes.add(mode.asText()));
         return new ClaimStorage(
                 name,
                 spec.path("storageClassName").asText(),
                 spec.path("resources").path("requests").path("storage").asText("1Gi"),
-                modes,
+                accessModes,
                 labels);
     }
 }

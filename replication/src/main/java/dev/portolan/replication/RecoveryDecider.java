@@ -2,10 +2,10 @@ package dev.portolan.replication;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ApplicationView.GroupView;
-import dev.portolan.replication.GroupStep.Memory;
+import dev.portolan.replication.GroupDecision.WaitTimers;
 import dev.portolan.replication.lease.VolumeLease;
 
 import java.time.Duration;
@@ -18,103 +18,103 @@ import java.util.Optional;
  * 
  * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless the old primary confirmed its step-down; then promote the new primary. See the module's README.
  * 
- * <p>This class identifies the stage and delegates to {@link FirstGrant}, {@link Promotion}, {@link SteadyState}, {@link Failback}, {@link LostPrimary} or {@link CatchUp}.
+ * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider} or {@link EpochResync}.
  */
 final class RecoveryDecider {
     private final ReplicationPlanner planner;
-    private final Promotion promotion;
-    private final SteadyState steadyState;
-    private final Failback failback;
+    private final PromotionDecider promotion;
+    private final SteadyStateDecider steadyState;
+    private final FailbackDecider failback;
 
     RecoveryDecider(ReplicationOptions options) {
         planner = new ReplicationPlanner(options);
-        promotion = new Promotion(options.drift());
-        failback = new Failback(options);
-        steadyState = new SteadyState(failback);
+        promotion = new PromotionDecider(options.maxClockDrift());
+        failback = new FailbackDecider(options);
+        steadyState = new SteadyStateDecider(failback);
     }
 
-    GroupStep decide(StepContext context, GroupView group, Memory memory) {
+    GroupDecision decide(RecoveryContext context, GroupView group, WaitTimers timers) {
         return group.grant()
-                .map(grant -> decide(new Situation(context, group, grant, memory)))
-                .orElseGet(() -> FirstGrant.decide(context, group, memory));
+                .map(grant -> decide(new GroupState(context, group, grant, timers)))
+                .orElseGet(() -> InitialGrantDecider.decide(context, group, timers));
     }
 
-    private GroupStep decide(Situation known) {
-        StepContext context = known.context();
-        Grant grant = known.grant();
+    private GroupDecision decide(GroupState observed) {
+        RecoveryContext context = observed.context();
+        Grant grant = observed.grant();
         Duration now = context.now().uptime();
-        Memory memory =
-                known.memory()
-                        .at(grant.epoch().value())
-                        .lost(!context.view().isReady(grant.primary()), now);
-        Situation situation = known.with(memory);
-        Optional<GroupStep> forgotten = CatchUp.follow(situation);
-        if (forgotten.isPresent()) {
-            return forgotten.get();
+        WaitTimers timers =
+                observed.timers()
+                        .forEpoch(grant.epoch().value())
+                        .markPrimaryLost(!context.view().isReady(grant.primary()), now);
+        GroupState state = observed.withTimers(timers);
+        Optional<GroupDecision> resync = EpochResync.decideIfBehind(state);
+        if (resync.isPresent()) {
+            return resync.get();
         }
-        Epoch sealed = known.group().lease().map(seen -> seen.lease().epoch()).orElse(Epoch.NONE);
-        if (sealed.compareTo(grant.epoch()) < 0) {
-            return situation
-                    .unsettled(situation.moving(), "transferring the lease to the new epoch")
-                    .after(List.of(seal(situation)));
+        Epoch leaseEpoch = observed.group().lease().map(currentLease -> currentLease.lease().epoch()).orElse(Epoch.NONE);
+        if (leaseEpoch.compareTo(grant.epoch()) < 0) {
+            return state
+                    .unfenced(state.transitionPhase(), "transferring the lease to the new epoch")
+                    .prependEffects(List.of(sealLease(state)));
         }
-        if (sealed.compareTo(grant.epoch()) > 0) {
-            return situation.unsettled(situation.moving(), "the lease is newer than the grant that was read; retrying");
+        if (leaseEpoch.compareTo(grant.epoch()) > 0) {
+            return state.unfenced(state.transitionPhase(), "the lease is newer than the grant that was read; retrying");
         }
-        return underSeal(situation.with(memory.sealed(now)));
+        return decideAfterSeal(state.withTimers(timers.markSealed(now)));
     }
 
-    private static Effect seal(Situation situation) {
-        Duration ttl = situation.context().leaseTtl();
-        Optional<ApplicationView.SeenLease> seen = situation.group().lease();
+    private static ReplicationEffect sealLease(GroupState state) {
+        Duration ttl = state.context().leaseTtl();
+        Optional<ApplicationView.ObservedLease> currentLease = state.group().lease();
         // An earlier renewal is valid for its own duration, even if the policy now has a shorter
         // TTL.
         Duration longest =
-                seen.map(before -> before.lease().duration())
-                        .filter(before -> before.compareTo(ttl) > 0)
+                currentLease.map(previous -> previous.lease().duration())
+                        .filter(previous -> previous.compareTo(ttl) > 0)
                         .orElse(ttl);
-        return new Effect.Seal(
+        return new ReplicationEffect.SealLease(
                 new VolumeLease(
-                        situation.group().name(),
-                        situation.grant().epoch(),
-                        situation.grant().primary(),
+                        state.group().name(),
+                        state.grant().epoch(),
+                        state.grant().primary(),
                         longest),
-                seen.map(ApplicationView.SeenLease::revision));
+                currentLease.map(ApplicationView.ObservedLease::revision));
     }
 
-    private GroupStep underSeal(Situation situation) {
-        Orders orders = new Orders(situation, choose(situation));
-        Optional<VolumeGroup> told =
-                situation
-                        .primaryPart()
-                        .filter(part -> part.spec().epoch().equals(situation.grant().epoch()));
-        GroupStep next =
-                told.map(part -> afterPromotion(situation, part, orders))
-                        .orElseGet(() -> promotion.decide(situation, orders));
-        return next.with(orders.choice());
+    private GroupDecision decideAfterSeal(GroupState state) {
+        VolumeGroupSpecs specs = new VolumeGroupSpecs(state, selectReplicas(state));
+        Optional<VolumeGroup> promoted =
+                state
+                        .primaryVolumeGroup()
+                        .filter(volumeGroup -> volumeGroup.spec().epoch().equals(state.grant().epoch()));
+        GroupDecision decision =
+                promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
+                        .orElseGet(() -> promotion.decide(state, specs));
+        return decision.withReplicas(specs.selection());
     }
 
-    private GroupStep afterPromotion(Situation situation, VolumeGroup part, Orders orders) {
-        return part.spec().role() == VolumeGroup.Role.Primary && situation.lastCut().isEmpty()
-                ? steadyState.decide(situation, part, orders)
-                : failback.decide(situation, part, orders);
+    private GroupDecision decideAfterPromotion(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        return volumeGroup.spec().role() == VolumeGroup.Role.Primary && state.finalGeneration().isEmpty()
+                ? steadyState.decide(state, volumeGroup, specs)
+                : failback.decide(state, volumeGroup, specs);
     }
 
-    private ReplicationPlanner.Choice choose(Situation situation) {
-        StepContext context = situation.context();
-        ClusterName primary = situation.grant().primary();
+    private ReplicationPlanner.Selection selectReplicas(GroupState state) {
+        RecoveryContext context = state.context();
+        ClusterName primary = state.grant().primary();
         List<ClusterName> current = new ArrayList<>();
         context.application().status().primary().ifPresent(current::add);
         context.application().status().replicas().forEach(replica -> current.add(replica.member()));
         current.remove(primary);
-        return planner.choose(
+        return planner.select(
                 new ReplicationPlanner.Input(
                         context.policy(),
                         primary,
                         current.stream().distinct().toList(),
                         context.application().spec().preferredMember(),
                         context.view().members().values(),
-                        situation.group().claims(),
+                        state.group().claims(),
                         context.view().verdicts()),
                 context.now().wall());
     }

@@ -4,21 +4,21 @@ import java.time.Duration;
 
 /**
  * Timing options of the replication controller.
- * @param drift the maximum divergence of two clocks during one lease; added to the lease duration before a new primary may write
- * @param interval the time between reconciliations of each application
- * @param report the minimum time between status updates that change only counters, timestamps or messages
+ * @param maxClockDrift the maximum divergence of two clocks during one lease; added to the lease duration before a new primary may write
+ * @param reconcileInterval the time between reconciliations of each application
+ * @param statusInterval the minimum time between status updates that change only counters, timestamps or messages
  * @param memberTimeout the timeout of reads from member clusters
  * @param stepDownTimeout the time that a failback waits for the final generation before it aborts
- * @param settle the time that the preferred member must be ready before a failback starts
+ * @param failbackDelay the time that the preferred member must be ready before a failback starts
  * @param replaceAfter the time that a replica's cluster may be not ready before it is replaced
  */
 public record ReplicationOptions(
-        Duration drift,
-        Duration interval,
-        Duration report,
+        Duration maxClockDrift,
+        Duration reconcileInterval,
+        Duration statusInterval,
         Duration memberTimeout,
         Duration stepDownTimeout,
-        Duration settle,
+        Duration failbackDelay,
         Duration replaceAfter) {
     public static final ReplicationOptions DEFAULTS =
             new ReplicationOptions(
@@ -44,14 +44,14 @@ public record ReplicationOptions(
                     Duration.ofSeconds(60));
 
     public ReplicationOptions {
-        if (drift.isNegative() || !interval.isPositive() || !memberTimeout.isPositive()) {
+        if (maxClockDrift.isNegative() || !reconcileInterval.isPositive() || !memberTimeout.isPositive()) {
             throw new IllegalArgumentException(
-                    "maxClockDrift must not be negative, and reconcileInterval and memberTimeout must be positive; got " + drift + ", " + interval + " and " + memberTimeout);
+                    "maxClockDrift must not be negative, and reconcileInterval and memberTimeout must be positive; got " + maxClockDrift + ", " + reconcileInterval + " and " + memberTimeout);
         }
     }
 
-    public ReplicationOptions withDrift(Duration newDrift) {
+    public ReplicationOptions withMaxClockDrift(Duration newDrift) {
         return new ReplicationOptions(
-                newDrift, interval, report, memberTimeout, stepDownTimeout, settle, replaceAfter);
+                newDrift, reconcileInterval, statusInterval, memberTimeout, stepDownTimeout, failbackDelay, replaceAfter);
     }
 }

@@ -3,8 +3,8 @@ package dev.portolan.replication;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.StorageOffer;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -27,7 +27,7 @@ import java.util.Set;
  */
 public final class ReplicationPlanner {
     /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
-    private static final Set<String> DATA_FILTERS = Set.of("primary", "volume-affinity");
+    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of("primary", "volume-affinity");
 
     private final ReplicationOptions options;
 
@@ -48,29 +48,29 @@ public final class ReplicationPlanner {
             Optional<ClusterName> preferred,
             Collection<MemberCluster> members,
             List<ClaimStorage> claims,
-            List<Verdict> verdicts) {}
+            List<PlacementVerdict> verdicts) {}
 
     /**
  * The selected members.
  * @param replicas the members, in order of preference
  * @param shortfall the reason why there are fewer than the policy requires, or an empty string
  */
-    public record Choice(List<ClusterName> replicas, String shortfall) {
-        public Choice {
+    public record Selection(List<ClusterName> replicas, String shortfall) {
+        public Selection {
             replicas = List.copyOf(replicas);
         }
     }
 
-    public Choice choose(Input input, Instant now) {
+    public Selection select(Input input, Instant now) {
         Map<ClusterName, MemberCluster> members = new HashMap<>();
         input.members().forEach(member -> members.put(member.name(), member));
         LatencyMatrix latency = LatencyMatrix.of(input.members());
-        Set<String> taken = new HashSet<>();
+        Set<String> usedDomains = new HashSet<>();
         MemberCluster primary = members.get(input.primary());
         if (primary != null) {
-            taken.add(domain(primary, input.policy()));
+            usedDomains.add(failureDomain(primary, input.policy()));
         }
-        List<MemberCluster> order =
+        List<MemberCluster> candidates =
                 members.values().stream()
                         .filter(member -> !member.name().equals(input.primary()))
                         .sorted(
@@ -82,42 +82,42 @@ public final class ReplicationPlanner {
                                         .thenComparing(MemberCluster::name))
                         .toList();
         List<ClusterName> replicas = new ArrayList<>();
-        List<String> refusals = new ArrayList<>();
-        for (MemberCluster member : order) {
+        List<String> rejections = new ArrayList<>();
+        for (MemberCluster member : candidates) {
             if (replicas.size() == input.policy().replicas()) {
                 break;
             }
-            String domain = domain(member, input.policy());
-            Optional<String> refusal =
-                    taken.contains(domain)
+            String domain = failureDomain(member, input.policy());
+            Optional<String> rejection =
+                    usedDomains.contains(domain)
                             ? Optional.of("shares " + input.policy().spreadBy() + " " + domain)
-                            : refusal(input, member, now);
-            if (refusal.isEmpty()) {
+                            : rejectionReason(input, member, now);
+            if (rejection.isEmpty()) {
                 replicas.add(member.name());
-                taken.add(domain);
+                usedDomains.add(domain);
             } else {
-                refusals.add(member.name() + " " + refusal.get());
+                rejections.add(member.name() + " " + rejection.get());
             }
         }
-        int found = replicas.size();
+        int selectedCount = replicas.size();
         input.preferred()
                 .filter(name -> !name.equals(input.primary()) && !replicas.contains(name))
                 .map(members::get)
-                .filter(member -> refusal(input, member, now).isEmpty())
+                .filter(member -> rejectionReason(input, member, now).isEmpty())
                 .ifPresent(member -> replicas.add(member.name()));
         String shortfall =
-                found == input.policy().replicas()
+                selectedCount == input.policy().replicas()
                         ? ""
-                        : found + " of " + input.policy().replicas() + " replicas could be placed: " + String.join("; ", refusals);
-        return new Choice(replicas, shortfall);
+                        : selectedCount + " of " + input.policy().replicas() + " replicas could be placed: " + String.join("; ", rejections);
+        return new Selection(replicas, shortfall);
     }
 
     private static int rank(Input input, MemberCluster member) {
-        int place = input.current().indexOf(member.name());
-        return place < 0 ? Integer.MAX_VALUE : place;
+        int index = input.current().indexOf(member.name());
+        return index < 0 ? Integer.MAX_VALUE : index;
     }
 
-    private static String domain(MemberCluster member, ReplicationPolicy.Spec policy) {
+    private static String failureDomain(MemberCluster member, ReplicationPolicy.Spec policy) {
         String domain =
                 switch (policy.spreadBy()) {
                     case "region" -> member.spec().provider() + "/" + member.spec().region();
@@ -128,45 +128,45 @@ public final class ReplicationPlanner {
         return domain.isEmpty() ? member.name().value() : domain;
     }
 
-    private Optional<String> refusal(Input input, MemberCluster member, Instant now) {
-        boolean chosen = input.current().contains(member.name());
-        if (!member.isReady() && !(chosen && lostBriefly(member, now))) {
+    private Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
+        boolean isCurrentReplica = input.current().contains(member.name());
+        if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {
             return Optional.of("is not ready");
         }
         for (ClaimStorage claim : input.claims()) {
-            String wanted = storageClass(input.policy(), member, claim.storageClass());
+            String className = storageClass(input.policy(), member, claim.storageClass());
             boolean offered =
-                    member.status().storage().stream().anyMatch(offer -> offers(offer, wanted));
-            if (!offered && !chosen) {
+                    member.status().storage().stream().anyMatch(offer -> matchesClass(offer, className));
+            if (!offered && !isCurrentReplica) {
                 return Optional.of(
-                        wanted.isEmpty()
+                        className.isEmpty()
                                 ? "has no default storage class"
-                                : "has no storage class " + wanted + " for " + claim.claim());
+                                : "has no storage class " + className + " for " + claim.claim());
             }
         }
-        if (input.verdicts().isEmpty() && !chosen) {
+        if (input.verdicts().isEmpty() && !isCurrentReplica) {
             // Without a policy, nothing shows that the application may use this member.
             return Optional.of("could not run the workload: no policy places it");
         }
         return input.verdicts().stream()
                 .filter(verdict -> verdict.cluster().equals(member.name()))
-                .filter(verdict -> !chosen && !couldRun(verdict))
+                .filter(verdict -> !isCurrentReplica && !couldRun(verdict))
                 .map(verdict -> "could not run the workload: " + verdict.reason())
                 .findFirst();
     }
 
-    private boolean lostBriefly(MemberCluster member, Instant now) {
+    private boolean isWithinGracePeriod(MemberCluster member, Instant now) {
         return notReadySince(member)
                 .map(since -> since.plus(options.replaceAfter()).isAfter(now))
                 .orElse(false);
     }
 
-    private static boolean offers(StorageOffer offer, String wanted) {
-        return wanted.isEmpty() ? offer.isDefault() : offer.name().equals(wanted);
+    private static boolean matchesClass(MemberStorageClass offer, String className) {
+        return className.isEmpty() ? offer.isDefault() : offer.name().equals(className);
     }
 
-    private static boolean couldRun(Verdict verdict) {
-        return verdict.refusedBy().isEmpty() || DATA_FILTERS.contains(verdict.refusedBy());
+    private static boolean couldRun(PlacementVerdict verdict) {
+        return verdict.refusedBy().isEmpty() || DATA_LOCALITY_FILTERS.contains(verdict.refusedBy());
     }
 
     /**
@@ -174,8 +174,8 @@ public final class ReplicationPlanner {
  */
     static String storageClass(
             ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
-        String copied = policy.storageClassMap().getOrDefault(federationClass, federationClass);
-        return member.spec().storageClasses().getOrDefault(copied, copied);
+        String replicaClass = policy.storageClassMap().getOrDefault(federationClass, federationClass);
+        return member.spec().storageClasses().getOrDefault(replicaClass, replicaClass);
     }
 
     /**

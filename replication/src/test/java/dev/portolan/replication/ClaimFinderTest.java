@@ -19,21 +19,21 @@ class ClaimFinderTest {
                 "'volumeClaimTemplates':[{'metadata':{'name':'x/../../bank/data'}}]"
             })
     void aClaimNameCannotLeaveItsNamespace(String spec) {
-        Document set = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
+        Document statefulSet = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
         assertThatThrownBy(() ->
-                        ClaimFinder.find(set, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
                 .hasMessageContaining("is not the name of a claim");
     }
 
     @Test
     void refusesToListTheClaimsOfTwoBillionReplicas() {
-        Document set =
+        Document statefulSet =
                 Document.parse(
                         "{\"spec\": {\"replicas\": 2147483647, \"volumeClaimTemplates\": [{},"
                                 + " {}]}}");
 
         assertThatThrownBy(() ->
-                        ClaimFinder.find(set, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
                 .hasMessageContaining("4294967294 volumes; at most 256");
     }
 }

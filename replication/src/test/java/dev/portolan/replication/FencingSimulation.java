@@ -4,7 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.simulation.VirtualTime;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.replication.ApplicationView.SeenLease;
+import dev.portolan.replication.ApplicationView.ObservedLease;
 import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.lease.VolumeLease;
 
@@ -17,13 +17,13 @@ import java.util.Random;
  * 
  * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and restarted members, clock drift, and restores of the control cluster from a backup.
  */
-final class FencingSimulation implements SimulatedAgent.World {
-    private static final List<String> NAMES = List.of("a", "b", "c");
+final class FencingSimulation implements SimulatedAgent.Environment {
+    private static final List<String> MEMBER_NAMES = List.of("a", "b", "c");
 
     /**
  * A restore is assumed to take longer than a lease plus the clock drift.
  */
-    private static final long RESTORING = 4_000;
+    private static final long MIN_RESTORE_MILLIS = 4_000;
 
     private final Random random;
 
@@ -32,41 +32,41 @@ final class FencingSimulation implements SimulatedAgent.World {
  */
     private final VirtualTime time = new VirtualTime();
 
-    private final SimulatedControl control = new SimulatedControl();
-    private final SimulatedMembers members = new SimulatedMembers(this);
+    private final SimulatedControlState control = new SimulatedControlState();
+    private final SimulatedAgentFleet members = new SimulatedAgentFleet(this);
     private final SimulatedLeaders leaders;
     private final WriteHistory history;
-    private final boolean restores;
-    private boolean faults = true;
+    private final boolean withRestores;
+    private boolean faultsEnabled = true;
 
     /**
- * @param restores whether to also destroy and restore the control cluster at random
+ * @param withRestores whether to also destroy and restore the control cluster at random
  */
-    FencingSimulation(long seed, boolean restores) {
-        this.restores = restores;
+    FencingSimulation(long seed, boolean withRestores) {
+        this.withRestores = withRestores;
         random = new Random(seed);
         history = new WriteHistory(seed);
         leaders = new SimulatedLeaders(this, control, members, history);
-        for (String name : NAMES) {
+        for (String name : MEMBER_NAMES) {
             var member = new ClusterName(name);
             SimulatedAgent agent = members.join(member, 0.995 + random.nextDouble() * 0.01);
             every(40 + random.nextInt(30), agent::write);
             every(80 + random.nextInt(60), agent::tick);
-            every(SimulatedMembers.OBSERVED_EVERY, () -> members.observe(member));
+            every(SimulatedAgentFleet.PROBE_INTERVAL_MILLIS, () -> members.probe(member));
         }
         leaders.elect(1);
-        every(1, () -> history.open(time.now(), members.open()), 37);
+        every(1, () -> history.recordOpenGates(time.now(), members.writableMembers()), 37);
     }
 
     /**
  * Runs with faults, then without, so that the group can fail back to the preferred member.
  */
-    void run(long faultyMillis, long calmMillis) {
-        at(400, this::fault);
-        time.pass(faultyMillis);
-        faults = false;
+    void run(long faultyMillis, long faultFreeMillis) {
+        schedule(400, this::injectFault);
+        time.advance(faultyMillis);
+        faultsEnabled = false;
         members.heal();
-        time.pass(calmMillis);
+        time.advance(faultFreeMillis);
     }
 
     WriteHistory history() {
@@ -77,38 +77,38 @@ final class FencingSimulation implements SimulatedAgent.World {
         return control.status();
     }
 
-    int moves() {
-        return leaders.moves();
+    int grantCount() {
+        return leaders.grantCount();
     }
 
-    private void fault() {
-        if (!faults) {
+    private void injectFault() {
+        if (!faultsEnabled) {
             return;
         }
-        var member = new ClusterName(NAMES.get(random.nextInt(NAMES.size())));
+        var member = new ClusterName(MEMBER_NAMES.get(random.nextInt(MEMBER_NAMES.size())));
         SimulatedAgent agent = members.agent(member);
-        int length = 300 + random.nextInt(9_000);
-        switch (random.nextInt(restores ? 6 : 4)) {
+        int durationMillis = 300 + random.nextInt(9_000);
+        switch (random.nextInt(withRestores ? 6 : 4)) {
             case 4 -> control.backUp();
-            case 5 -> loseControl();
+            case 5 -> destroyAndRestoreControl();
             case 0 -> {
-                members.cutOff(member);
-                at(length, () -> members.reconnect(member));
+                members.partition(member);
+                schedule(durationMillis, () -> members.reconnect(member));
             }
             case 1 -> {
                 agent.pause();
-                at(length, agent::resume);
+                schedule(durationMillis, agent::resume);
             }
             case 2 -> agent.restart();
             default -> leaders.elect(1);
         }
-        at(500 + random.nextInt(4_000), this::fault);
+        schedule(500 + random.nextInt(4_000), this::injectFault);
     }
 
-    private void loseControl() {
-        if (control.lose()) {
-            at(
-                    RESTORING + random.nextInt(4_000),
+    private void destroyAndRestoreControl() {
+        if (control.destroy()) {
+            schedule(
+                    MIN_RESTORE_MILLIS + random.nextInt(4_000),
                     () -> {
                         control.restore();
                         leaders.elect(1000);
@@ -116,29 +116,29 @@ final class FencingSimulation implements SimulatedAgent.World {
         }
     }
 
-    private void every(long period, Runnable action) {
-        every(period, action, period);
+    private void every(long periodMillis, Runnable action) {
+        every(periodMillis, action, periodMillis);
     }
 
-    private void every(long first, Runnable action, long period) {
-        at(
-                first,
+    private void every(long initialDelayMillis, Runnable action, long periodMillis) {
+        schedule(
+                initialDelayMillis,
                 () -> {
                     action.run();
-                    every(period, action, period);
+                    every(periodMillis, action, periodMillis);
                 });
     }
 
     // The environment of the simulated agents.
 
     @Override
-    public long now() {
+    public long nowMillis() {
         return time.now();
     }
 
     @Override
-    public boolean isCalm() {
-        return !faults;
+    public boolean isFaultFree() {
+        return !faultsEnabled;
     }
 
     @Override
@@ -147,39 +147,39 @@ final class FencingSimulation implements SimulatedAgent.World {
     }
 
     @Override
-    public void at(long delay, Runnable action) {
-        time.in(delay, action);
+    public void schedule(long delayMillis, Runnable action) {
+        time.scheduleAfter(delayMillis, action);
     }
 
     @Override
     public boolean reachesControl(ClusterName member) {
-        return !control.isLost() && members.isReached(member);
+        return !control.isDestroyed() && members.deliversMessage(member);
     }
 
     @Override
-    public Optional<SeenLease> lease() {
+    public Optional<ObservedLease> lease() {
         return control.lease();
     }
 
     @Override
     public boolean renew(VolumeLease renewed, Revision expected) {
-        return control.store(renewed, Optional.of(expected));
+        return control.compareAndSetLease(renewed, Optional.of(expected));
     }
 
     @Override
     public Optional<SimulatedAgent> peer(ClusterName from, ClusterName to) {
-        return !members.isCutOff(from) && members.isReached(to)
+        return !members.isPartitioned(from) && members.deliversMessage(to)
                 ? Optional.of(members.agent(to))
                 : Optional.empty();
     }
 
     @Override
-    public void wrote(ClusterName member, long epoch, int value) {
-        history.wrote(time.now(), member, epoch, value);
+    public void onWrite(ClusterName member, long epoch, int value) {
+        history.recordWrite(time.now(), member, epoch, value);
     }
 
     @Override
-    public void promoted(ClusterName member, long epoch, List<Integer> content) {
-        history.promoted(member, epoch, content);
+    public void onPromotion(ClusterName member, long epoch, List<Integer> content) {
+        history.recordPromotion(member, epoch, content);
     }
 }

@@ -18,11 +18,11 @@ class FencingSimulationTest {
     @Test
     @Timeout(120)
     void noScheduleLetsTwoMembersWrite() {
-        int moves = 0;
+        int grants = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            moves += run(seed, false).moves();
+            grants += run(seed, false).grantCount();
         }
-        assertThat(moves).as("grants over %d seeds", SEEDS).isGreaterThan(3 * SEEDS);
+        assertThat(grants).as("grants over %d seeds", SEEDS).isGreaterThan(3 * SEEDS);
     }
 
     /**
@@ -30,13 +30,13 @@ class FencingSimulationTest {
  */
     @ParameterizedTest
     @ValueSource(longs = {35})
-    void seedsThatFailedOnceDoNotFailAgain(long seed) {
+    void regressionSeedsPass(long seed) {
         run(seed, false);
     }
 
     @Test
     @Timeout(120)
-    void aControlClusterThatIsRestoredFromABackupFindsTheWriterAgain() {
+    void restoredControlClusterRediscoversThePrimary() {
         for (long seed = 0; seed < SEEDS / 2; seed++) {
             run(seed, true);
         }
@@ -47,15 +47,15 @@ class FencingSimulationTest {
  */
     @ParameterizedTest
     @ValueSource(longs = {80, 207, 449, 532, 2621})
-    void restoresThatFailedOnceDoNotFailAgain(long seed) {
+    void restoreRegressionSeedsPass(long seed) {
         run(seed, true);
     }
 
-    private static FencingSimulation run(long seed, boolean restores) {
-        var simulation = new FencingSimulation(seed, restores);
+    private static FencingSimulation run(long seed, boolean withRestores) {
+        var simulation = new FencingSimulation(seed, withRestores);
         simulation.run(40_000, 40_000);
         assertThat(simulation.history().violations()).isEmpty();
-        assertThat(simulation.history().writes()).as("writes of seed %d", seed).isPositive();
+        assertThat(simulation.history().writeCount()).as("writes of seed %d", seed).isPositive();
         assertThat(simulation.status().primary())
                 .as("seed %d: primary after failback: %s", seed, simulation.status())
                 .contains(new ClusterName("a"));

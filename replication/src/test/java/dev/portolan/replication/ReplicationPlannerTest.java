@@ -1,13 +1,13 @@
 package dev.portolan.replication;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.fixture.ClusterFixture;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -26,88 +26,88 @@ class ReplicationPlannerTest {
     private final ReplicationPlanner planner = new ReplicationPlanner(ReplicationOptions.DEFAULTS);
 
     @Test
-    void takesTheNearestInAnotherRegion() {
-        ReplicationPlanner.Choice choice =
-                choose(
+    void selectsNearestMemberInAnotherRegion() {
+        ReplicationPlanner.Selection selection =
+                select(
                         spec(1, "region"),
                         List.of(),
                         "",
-                        fra().at(12, "lon").at(90, "vir").at(3, "muc"),
-                        offering("lon"),
-                        offering("vir"),
-                        offering("muc").in("aws", "eu-central"));
-        assertThat(choice.replicas()).containsExactly(new ClusterName("lon"));
-        assertThat(choice.shortfall()).isEmpty();
+                        fra().withLatency(12, "lon").withLatency(90, "vir").withLatency(3, "muc"),
+                        clusterWithStorage("lon"),
+                        clusterWithStorage("vir"),
+                        clusterWithStorage("muc").inRegion("aws", "eu-central"));
+        assertThat(selection.replicas()).containsExactly(new ClusterName("lon"));
+        assertThat(selection.shortfall()).isEmpty();
     }
 
     @Test
-    void staysWithWhatIsChosenThoughAnotherIsNearer() {
+    void keepsCurrentReplicaEvenIfAnotherMemberIsNearer() {
         assertThat(
-                        choose(
+                        select(
                                         spec(1, "region"),
                                         List.of("vir"),
                                         "",
-                                        fra().at(12, "lon").at(90, "vir"),
-                                        offering("lon"),
-                                        offering("vir"))
+                                        fra().withLatency(12, "lon").withLatency(90, "vir"),
+                                        clusterWithStorage("lon"),
+                                        clusterWithStorage("vir"))
                                 .replicas())
                 .containsExactly(new ClusterName("vir"));
     }
 
     @Test
-    void keepsAReplicaThatIsLostBrieflyAndReplacesItLater() {
-        ClusterFixture lately = offering("vir").notReadySince(NOW.minusSeconds(10));
-        ClusterFixture longAgo = offering("vir").notReadySince(NOW.minusSeconds(3600));
+    void replacesUnreadyReplicaOnlyAfterGracePeriod() {
+        MemberClusterFixture recentlyLost = clusterWithStorage("vir").notReadySince(NOW.minusSeconds(10));
+        MemberClusterFixture longLost = clusterWithStorage("vir").notReadySince(NOW.minusSeconds(3600));
         assertThat(
-                        choose(
+                        select(
                                         spec(1, "region"),
                                         List.of("vir"),
                                         "",
                                         fra(),
-                                        offering("lon"),
-                                        lately)
+                                        clusterWithStorage("lon"),
+                                        recentlyLost)
                                 .replicas())
                 .containsExactly(new ClusterName("vir"));
         assertThat(
-                        choose(
+                        select(
                                         spec(1, "region"),
                                         List.of("vir"),
                                         "",
                                         fra(),
-                                        offering("lon"),
-                                        longAgo)
+                                        clusterWithStorage("lon"),
+                                        longLost)
                                 .replicas())
                 .containsExactly(new ClusterName("lon"));
     }
 
     @Test
-    void replicasAreApartFromEachOtherToo() {
-        ReplicationPlanner.Choice choice =
-                choose(
+    void spreadsReplicasAcrossFailureDomains() {
+        ReplicationPlanner.Selection selection =
+                select(
                         spec(2, "provider"),
                         List.of(),
                         "",
-                        fra().at(1, "lon").at(2, "bru").at(3, "vir"),
-                        offering("lon").in("gcp", "uk"),
-                        offering("bru").in("gcp", "be"),
-                        offering("vir").in("azure", "us"));
-        assertThat(choice.replicas())
+                        fra().withLatency(1, "lon").withLatency(2, "bru").withLatency(3, "vir"),
+                        clusterWithStorage("lon").inRegion("gcp", "uk"),
+                        clusterWithStorage("bru").inRegion("gcp", "be"),
+                        clusterWithStorage("vir").inRegion("azure", "us"));
+        assertThat(selection.replicas())
                 .containsExactly(new ClusterName("lon"), new ClusterName("vir"));
     }
 
     @Test
-    void saysWhyNobodyWillDo() {
-        ReplicationPlanner.Choice choice =
-                choose(
+    void explainsWhyEachMemberWasRejected() {
+        ReplicationPlanner.Selection selection =
+                select(
                         spec(1, "region"),
                         List.of(),
                         "",
                         fra(),
-                        offering("muc").in("aws", "eu-central"),
-                        offering("lon").notReadySince(NOW.minusSeconds(9)),
+                        clusterWithStorage("muc").inRegion("aws", "eu-central"),
+                        clusterWithStorage("lon").notReadySince(NOW.minusSeconds(9)),
                         aCluster("vir"));
-        assertThat(choice.replicas()).isEmpty();
-        assertThat(choice.shortfall())
+        assertThat(selection.replicas()).isEmpty();
+        assertThat(selection.shortfall())
                 .startsWith("0 of 1 replicas could be placed: ")
                 .contains("muc shares region aws/eu-central")
                 .contains("lon is not ready")
@@ -115,13 +115,13 @@ class ReplicationPlannerTest {
     }
 
     @Test
-    void leavesOutWhereTheWorkloadCouldNotRunButNotForThePrimaryFilter() {
+    void honorsSchedulerRejectionsExceptForDataLocality() {
         assertThat(
-                        choose(spec(1, "region"), List.of(), "capacity", fra(), offering("lon"))
+                        select(spec(1, "region"), List.of(), "capacity", fra(), clusterWithStorage("lon"))
                                 .replicas())
                 .isEmpty();
         assertThat(
-                        choose(spec(1, "region"), List.of(), "primary", fra(), offering("lon"))
+                        select(spec(1, "region"), List.of(), "primary", fra(), clusterWithStorage("lon"))
                                 .replicas())
                 .containsExactly(new ClusterName("lon"));
     }
@@ -129,7 +129,7 @@ class ReplicationPlannerTest {
     @Test
     void makesNoNewCopyWithoutPermissionOrWithoutAPolicy() {
         assertThat(
-                        choose(spec(1, "region"), List.of(), "permission", fra(), offering("lon"))
+                        select(spec(1, "region"), List.of(), "permission", fra(), clusterWithStorage("lon"))
                                 .replicas())
                 .isEmpty();
         var vir = new ClusterName("vir");
@@ -139,18 +139,18 @@ class ReplicationPlannerTest {
                         new ClusterName("fra"),
                         List.of(vir),
                         Optional.of(new ClusterName("lon")),
-                        List.of(fra().build(), offering("lon").build(), offering("vir").build()),
+                        List.of(fra().build(), clusterWithStorage("lon").build(), clusterWithStorage("vir").build()),
                         List.of(),
                         List.of());
-        assertThat(planner.choose(unselected, NOW).replicas()).containsExactly(vir);
+        assertThat(planner.select(unselected, NOW).replicas()).containsExactly(vir);
     }
 
-    private static ClusterFixture fra() {
-        return offering("fra").in("aws", "eu-central");
+    private static MemberClusterFixture fra() {
+        return clusterWithStorage("fra").inRegion("aws", "eu-central");
     }
 
-    private static ClusterFixture offering(String name) {
-        return aCluster(name).offering("std", true, Bytes.ofGibi(100));
+    private static MemberClusterFixture clusterWithStorage(String name) {
+        return aCluster(name).withMemberStorageClass("std", true, Bytes.ofGibi(100));
     }
 
     private static ReplicationPolicy.Spec spec(int replicas, String spreadBy) {
@@ -160,21 +160,21 @@ class ReplicationPlannerTest {
     /**
  * @param refusedBy the scheduler filter that rejects the cluster "lon", or an empty string
  */
-    private ReplicationPlanner.Choice choose(
+    private ReplicationPlanner.Selection select(
             ReplicationPolicy.Spec policy,
             List<String> current,
             String refusedBy,
-            ClusterFixture... members) {
-        List<MemberCluster> fleet = new ArrayList<>();
-        Arrays.stream(members).map(ClusterFixture::build).forEach(fleet::add);
-        Verdict verdict = new Verdict(new ClusterName("lon"), 0, 0, 0, List.of(), refusedBy, "no");
-        return planner.choose(
+            MemberClusterFixture... members) {
+        List<MemberCluster> clusters = new ArrayList<>();
+        Arrays.stream(members).map(MemberClusterFixture::build).forEach(clusters::add);
+        PlacementVerdict verdict = new PlacementVerdict(new ClusterName("lon"), 0, 0, 0, List.of(), refusedBy, "no");
+        return planner.select(
                 new ReplicationPlanner.Input(
                         policy,
                         new ClusterName("fra"),
                         current.stream().map(ClusterName::new).toList(),
                         Optional.empty(),
-                        fleet,
+                        clusters,
                         List.of(new ClaimStorage("data-orders-0", "", "1Gi", List.of(), Map.of())),
                         List.of(verdict)),
                 NOW);

@@ -2,8 +2,8 @@ package dev.portolan.replication;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.volume.EpochBook.Grant;
-import dev.portolan.model.volume.EpochBook.Raised;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.EpochStore.Raised;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ApplicationView.GroupView;
 import dev.portolan.replication.agent.SimulatedAgent;
@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The current and deposed leaders of {@link FencingSimulation}. Each runs {@link ReplicationStep} and executes the effects with random delays, so that leaders interleave.
+ * The current and deposed leaders of {@link FencingSimulation}. Each runs {@link ReplicationReconciler} and executes the effects with random delays, so that leaders interleave.
  */
 final class SimulatedLeaders {
-    private static final long LOOK = 300;
+    private static final long RECONCILE_INTERVAL_MILLIS = 300;
 
-    private final SimulatedAgent.World world;
-    private final SimulatedControl control;
-    private final SimulatedMembers members;
+    private final SimulatedAgent.Environment environment;
+    private final SimulatedControlState control;
+    private final SimulatedAgentFleet members;
     private final WriteHistory history;
-    private final ReplicationStep step =
-            new ReplicationStep(
+    private final ReplicationReconciler reconciler =
+            new ReplicationReconciler(
                     new ReplicationOptions(
                             Duration.ofMillis(200),
-                            Duration.ofMillis(LOOK),
+                            Duration.ofMillis(RECONCILE_INTERVAL_MILLIS),
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(4),
@@ -37,14 +37,14 @@ final class SimulatedLeaders {
                             Duration.ofSeconds(20)));
     private final Map<ClusterName, Long> termSeen = new HashMap<>();
     private long term;
-    private int moves;
+    private int grantCount;
 
     SimulatedLeaders(
-            SimulatedAgent.World world,
-            SimulatedControl control,
-            SimulatedMembers members,
+            SimulatedAgent.Environment environment,
+            SimulatedControlState control,
+            SimulatedAgentFleet members,
             WriteHistory history) {
-        this.world = world;
+        this.environment = environment;
         this.control = control;
         this.members = members;
         this.history = history;
@@ -53,127 +53,127 @@ final class SimulatedLeaders {
     /**
  * Returns the number of grants committed.
  */
-    int moves() {
-        return moves;
+    int grantCount() {
+        return grantCount;
     }
 
     /**
  * Starts a new term and, unless the control cluster is destroyed, its leader.
- * @param terms the amount to add to the term
+ * @param termIncrement the amount to add to the term
  */
-    void elect(int terms) {
-        term += terms;
-        if (!control.isLost()) {
-            lead(term, ReplicationStep.State.NEW);
+    void elect(int termIncrement) {
+        term += termIncrement;
+        if (!control.isDestroyed()) {
+            lead(term, ReplicationReconciler.State.INITIAL);
         }
     }
 
     /**
  * Reconciles once and schedules the next run. A deposed leader keeps running for a random time.
  */
-    private void lead(long myTerm, ReplicationStep.State state) {
-        if (myTerm < term && world.random().nextInt(4) == 0) {
+    private void lead(long leaderTerm, ReplicationReconciler.State state) {
+        if (leaderTerm < term && environment.random().nextInt(4) == 0) {
             return; // The leader notices that it was deposed.
         }
-        ReplicationStep.Next next =
-                step.step(
+        ReplicationReconciler.Result result =
+                reconciler.reconcile(
                         state,
                         view(),
-                        new Moment(
-                                FencingScene.START.plusMillis(world.now()),
-                                Duration.ofMillis(world.now())),
-                        new Term(myTerm));
-        long delay = world.random().nextInt(200);
-        carryOut(next.effects(), 0, myTerm, delay);
-        within(LOOK + delay + world.random().nextInt(100), () -> lead(myTerm, next.state()));
+                        new ReconcileTime(
+                                FencingFixture.START.plusMillis(environment.nowMillis()),
+                                Duration.ofMillis(environment.nowMillis())),
+                        new Term(leaderTerm));
+        long delayMillis = environment.random().nextInt(200);
+        execute(result.effects(), 0, leaderTerm, delayMillis);
+        scheduleInControlCluster(RECONCILE_INTERVAL_MILLIS + delayMillis + environment.random().nextInt(100), () -> lead(leaderTerm, result.state()));
     }
 
     private ApplicationView view() {
-        Map<ClusterName, VolumeGroup> parts = new HashMap<>();
+        Map<ClusterName, VolumeGroup> volumeGroups = new HashMap<>();
         Set<ClusterName> reachable = new HashSet<>();
         for (ClusterName member : members.names()) {
-            boolean asked = members.isReady(member) || isEverybodyAsked();
-            if (asked && members.isReached(member)) {
+            boolean queried = members.isReady(member) || queriesAllMembers();
+            if (queried && members.deliversMessage(member)) {
                 reachable.add(member);
-                members.agent(member).object().ifPresent(object -> parts.put(member, object));
+                members.agent(member).volumeGroup().ifPresent(object -> volumeGroups.put(member, object));
             }
         }
-        return FencingScene.view(
+        return FencingFixture.view(
                 control.status(),
                 members.clusters(),
                 new GroupView(
-                        FencingScene.GROUP,
-                        FencingScene.CLAIMS,
+                        FencingFixture.GROUP,
+                        FencingFixture.CLAIMS,
                         control.grant(),
                         control.lease(),
                         reachable,
-                        parts));
+                        volumeGroups));
     }
 
-    private boolean isEverybodyAsked() {
+    private boolean queriesAllMembers() {
         return control.lease().isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
     }
 
     /**
  * Schedules an action that is dropped if the control cluster is destroyed first.
  */
-    private void within(long delay, Runnable action) {
-        int era = control.era();
-        world.at(
-                delay,
+    private void scheduleInControlCluster(long delayMillis, Runnable action) {
+        int incarnation = control.incarnation();
+        environment.schedule(
+                delayMillis,
                 () -> {
-                    if (era == control.era()) {
+                    if (incarnation == control.incarnation()) {
                         action.run();
                     }
                 });
     }
 
-    private void carryOut(List<Effect> effects, int index, long myTerm, long delay) {
+    private void execute(List<ReplicationEffect> effects, int index, long leaderTerm, long delayMillis) {
         if (index == effects.size()) {
             return;
         }
-        Runnable rest = () -> carryOut(effects, index + 1, myTerm, world.random().nextInt(60));
+        Runnable continuation = () -> execute(effects, index + 1, leaderTerm, environment.random().nextInt(60));
         switch (effects.get(index)) {
-            case Effect.Raise raise -> within(delay, () -> raise(raise, myTerm, rest));
-            case Effect.Seal seal ->
-                    within(
-                            delay,
+            case ReplicationEffect.RaiseEpoch raise -> scheduleInControlCluster(delayMillis, () -> raise(raise, leaderTerm, continuation));
+            case ReplicationEffect.SealLease seal ->
+                    scheduleInControlCluster(
+                            delayMillis,
                             () -> {
-                                if (control.store(seal.lease(), seal.expected())) {
-                                    rest.run();
+                                if (control.compareAndSetLease(seal.lease(), seal.expected())) {
+                                    continuation.run();
                                 }
                             });
-            case Effect.Order order -> {
+            case ReplicationEffect.ApplySpec apply -> {
                 // A request that timed out may still be delivered later.
-                long late = world.random().nextInt(12) == 0 ? world.random().nextInt(4_000) : 0;
+                long extraDelayMillis = environment.random().nextInt(12) == 0 ? environment.random().nextInt(4_000) : 0;
                 if (!members.isMessageLost()) {
-                    world.at(delay + late, () -> deliver(order, myTerm));
+                    environment.schedule(delayMillis + extraDelayMillis, () -> deliver(apply, leaderTerm));
                 }
-                within(delay, rest);
+                scheduleInControlCluster(delayMillis, continuation);
             }
-            case Effect.Report report -> {
-                if (myTerm == term) {
-                    control.report(report.status());
+            case ReplicationEffect.UpdateStatus update -> {
+                if (leaderTerm == term) {
+                    control.updateStatus(update.status());
                 }
-                rest.run();
+                continuation.run();
             }
-            case Effect.Tell tell -> rest.run();
+            case ReplicationEffect.RecordEvent event -> continuation.run();
         }
     }
 
-    private void raise(Effect.Raise raise, long myTerm, Runnable rest) {
-        if (control.raise(raise, new Term(myTerm)) instanceof Raised(Grant grant)) {
-            moves++;
-            history.granted(grant);
-            rest.run();
+    private void raise(ReplicationEffect.RaiseEpoch raise, long leaderTerm, Runnable continuation) {
+        if (control.raise(raise, new Term(leaderTerm)) instanceof Raised(Grant grant)) {
+            grantCount++;
+            history.recordGrant(grant);
+            continuation.run();
         }
     }
 
-    private void deliver(Effect.Order order, long myTerm) {
-        ClusterName member = order.member();
-        if (!members.isCutOff(member) && myTerm >= termSeen.getOrDefault(member, 0L)) {
-            termSeen.put(member, myTerm);
-            members.agent(member).order(order.spec());
+    private void deliver(ReplicationEffect.ApplySpec apply, long leaderTerm) {
+        ClusterName member = apply.member();
+        if (!members.isPartitioned(member) && leaderTerm >= termSeen.getOrDefault(member, 0L)) {
+            termSeen.put(member, leaderTerm);
+            members.agent(member).applySpec(apply.spec());
         }
     }
 }

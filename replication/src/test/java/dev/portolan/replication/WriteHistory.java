@@ -1,7 +1,7 @@
 package dev.portolan.replication;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore.Grant;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,70 +19,70 @@ final class WriteHistory {
     /**
  * For each epoch, the initial volume content followed by that epoch's writes.
  */
-    private final Map<Long, List<Integer>> lines = new HashMap<>();
+    private final Map<Long, List<Integer>> contentByEpoch = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
-    private long highest;
-    private int writes;
+    private long highestEpoch;
+    private int writeCount;
 
     WriteHistory(long seed) {
         this.seed = seed;
     }
 
-    void granted(Grant grant) {
+    void recordGrant(Grant grant) {
         grants.put(grant.epoch().value(), grant);
     }
 
-    void wrote(long now, ClusterName member, long epoch, int value) {
-        writes++;
-        if (epoch < highest) {
-            violate(now, member + " wrote under epoch " + epoch + " after epoch " + highest);
+    void recordWrite(long nowMillis, ClusterName member, long epoch, int value) {
+        writeCount++;
+        if (epoch < highestEpoch) {
+            addViolation(nowMillis, member + " wrote under epoch " + epoch + " after epoch " + highestEpoch);
         }
-        highest = Math.max(highest, epoch);
-        ClusterName writer = writers.computeIfAbsent(epoch, first -> member);
+        highestEpoch = Math.max(highestEpoch, epoch);
+        ClusterName writer = writers.computeIfAbsent(epoch, key -> member);
         if (!writer.equals(member)) {
-            violate(now, member + " wrote in epoch " + epoch + ", and so did " + writer);
+            addViolation(nowMillis, member + " wrote in epoch " + epoch + ", and so did " + writer);
         }
         if (!grants.containsKey(epoch) || !grants.get(epoch).primary().equals(member)) {
-            violate(now, member + " wrote without the grant of epoch " + epoch);
+            addViolation(nowMillis, member + " wrote without the grant of epoch " + epoch);
         }
-        lines.computeIfAbsent(epoch, first -> new ArrayList<>()).add(value);
+        contentByEpoch.computeIfAbsent(epoch, key -> new ArrayList<>()).add(value);
     }
 
-    void open(long now, List<ClusterName> open) {
+    void recordOpenGates(long nowMillis, List<ClusterName> open) {
         if (open.size() > 1) {
-            violate(now, "gates open at once on " + open);
+            addViolation(nowMillis, "gates open at once on " + open);
         }
     }
 
-    void promoted(ClusterName member, long epoch, List<Integer> content) {
-        List<Integer> before = lines.getOrDefault(previous(epoch), List.of());
+    void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
+        List<Integer> before = contentByEpoch.getOrDefault(previousEpoch(epoch), List.of());
         if (content.size() > before.size() || !before.subList(0, content.size()).equals(content)) {
-            violate(epoch, member + " was promoted with content that is not a prefix of the history");
+            addViolation(epoch, member + " was promoted with content that is not a prefix of the history");
         }
         Grant grant = grants.get(epoch);
         if (grant.reason().startsWith("failback:") && content.size() != before.size()) {
-            violate(epoch, "a failback lost " + (before.size() - content.size()) + " writes");
+            addViolation(epoch, "a failback lost " + (before.size() - content.size()) + " writes");
         }
-        lines.put(epoch, new ArrayList<>(content));
+        contentByEpoch.put(epoch, new ArrayList<>(content));
     }
 
     /**
  * Returns the latest earlier epoch that had a promotion or a write, or 0.
  */
-    private long previous(long epoch) {
-        return lines.keySet().stream().filter(known -> known < epoch).max(Long::compare).orElse(0L);
+    private long previousEpoch(long epoch) {
+        return contentByEpoch.keySet().stream().filter(candidate -> candidate < epoch).max(Long::compare).orElse(0L);
     }
 
-    private void violate(long now, String what) {
-        violations.add("seed " + seed + " at " + now + " ms: " + what);
+    private void addViolation(long nowMillis, String description) {
+        violations.add("seed " + seed + " at " + nowMillis + " ms: " + description);
     }
 
     List<String> violations() {
         return violations;
     }
 
-    int writes() {
-        return writes;
+    int writeCount() {
+        return writeCount;
     }
 }

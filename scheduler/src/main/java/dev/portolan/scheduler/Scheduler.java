@@ -5,11 +5,11 @@ import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.scheduler.divide.Allotment;
-import dev.portolan.scheduler.explain.Explainer;
-import dev.portolan.scheduler.explain.Standings;
-import dev.portolan.scheduler.fleet.Fleet;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.explain.PlanExplainer;
+import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.fleet.FleetIndex;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.time.Instant;
 import java.util.List;
@@ -20,10 +20,10 @@ import java.util.List;
  * <p>Deterministic and thread-safe. The only state is a cached index of the last member list. A decision takes time proportional to clusters times node shapes.
  */
 public final class Scheduler implements PlacementDecider {
-    private final Profile profile;
-    private volatile Fleet last = new Fleet(List.of());
+    private final SchedulerProfile profile;
+    private volatile FleetIndex cachedFleet = new FleetIndex(List.of());
 
-    public Scheduler(Profile profile) {
+    public Scheduler(SchedulerProfile profile) {
         this.profile = profile;
     }
 
@@ -31,23 +31,23 @@ public final class Scheduler implements PlacementDecider {
  * Returns a scheduler with the built-in profile.
  */
     public static Scheduler standard() {
-        return new Scheduler(Profile.standard());
+        return new Scheduler(SchedulerProfile.standard());
     }
 
     @Override
     public Plan decide(FleetView view, PlacementRequest request, Instant now) {
-        Scene scene = new Scene(fleet(view.members()), view, request, now);
-        Standings standings = Standings.of(scene, profile.filters(), profile.scores());
-        Allotment allotment = new Allotting(profile, standings).allot();
-        return new Explainer(standings, allotment).plan(Rules.broken(standings, allotment));
+        SchedulingContext context = new SchedulingContext(indexFor(view.members()), view, request, now);
+        ClusterRanking ranking = ClusterRanking.of(context, profile.filters(), profile.scorers());
+        ReplicaAllocation allocation = new ReplicaAllocator(profile, ranking).allocate();
+        return new PlanExplainer(ranking, allocation).plan(RuleViolationCounter.countViolations(ranking, allocation));
     }
 
-    private Fleet fleet(List<MemberCluster> members) {
-        Fleet known = last;
-        if (!known.isOf(members)) {
-            known = new Fleet(members);
-            last = known;
+    private FleetIndex indexFor(List<MemberCluster> members) {
+        FleetIndex index = cachedFleet;
+        if (!index.isBuiltFrom(members)) {
+            index = new FleetIndex(members);
+            cachedFleet = index;
         }
-        return known;
+        return index;
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
 import dev.portolan.model.policy.SpreadRule;
-import dev.portolan.scheduler.fleet.Fleet;
+import dev.portolan.scheduler.fleet.FleetIndex;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * The tree of failure domains, such as regions and zones, that a policy's spread rules define over a fleet. Clusters are fleet indexes. Each method visits a cluster at most once per level.
  * @param levels the rules, outermost first; the last one is by cluster
  */
-record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
+record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
     /** Splits ranked clusters into the groups of a level, in the order of their best clusters. */
     List<int[]> groups(int level, int[] clusters) {
         int[] domains = fleet.domains(levels.get(level).by());
@@ -28,20 +28,20 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
     /**
  * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code level} inward allow.
  */
-    int held(int level, int[] clusters, int[] each) {
-        IntStream held =
+    int maxTotal(int level, int[] clusters, int[] perCluster) {
+        IntStream totals =
                 level == levels.size() - 1
-                        ? Arrays.stream(clusters).map(c -> each[c])
+                        ? Arrays.stream(clusters).map(c -> perCluster[c])
                         : groups(level, clusters).stream()
-                                .mapToInt(group -> held(level + 1, group, each));
-        int[] sorted = held.sorted().toArray();
-        int most = levels.get(level).mostOf(sorted.length);
-        long sum = Arrays.stream(sorted, sorted.length - most, sorted.length).asLongStream().sum();
+                                .mapToInt(group -> maxTotal(level + 1, group, perCluster));
+        int[] sorted = totals.sorted().toArray();
+        int groupCount = levels.get(level).allowedGroups(sorted.length);
+        long sum = Arrays.stream(sorted, sorted.length - groupCount, sorted.length).asLongStream().sum();
         return (int) Math.min(sum, Integer.MAX_VALUE);
     }
 
     /** Returns the number of clusters that the minimums from {@code level} on need together. */
-    int fewestClusters(int level) {
+    int minClusters(int level) {
         long product = 1;
         for (SpreadRule rule : levels.subList(level, levels.size())) {
             product = Math.min(product * Math.max(1, rule.minGroups()), Integer.MAX_VALUE);
@@ -51,9 +51,9 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
 
     /** Returns true if some of the clusters satisfy every minimum from {@code level} on. */
     boolean canSatisfy(int level, int[] clusters) {
-        int fewest = fewestClusters(level);
-        if (fewest == 1 || level == levels.size() - 1) {
-            return clusters.length >= fewest;
+        int required = minClusters(level);
+        if (required == 1 || level == levels.size() - 1) {
+            return clusters.length >= required;
         }
         return groups(level, clusters).stream()
                         .filter(group -> canSatisfy(level + 1, group))
@@ -76,7 +76,7 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
  * Returns true if a level may use only {@code count} of its groups.
  * @param floors the minimum replicas of each cluster
  */
-    boolean mayConfine(int level, int count, int[] floors) {
+    boolean mayRestrictTo(int level, int count, int[] floors) {
         SpreadRule rule = levels.get(level);
         boolean needsAll =
                 rule.maxGroups() == 0
@@ -86,9 +86,9 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
     }
 
     /** Returns how many groups of a level can each get enough replicas for the inner minimums. */
-    int mostGroups(int level, int replicas) {
+    int maxGroups(int level, int replicas) {
         SpreadRule rule = levels.get(level);
-        return rule.mostOf(
-                Math.max(Math.max(1, rule.minGroups()), replicas / fewestClusters(level + 1)));
+        return rule.allowedGroups(
+                Math.max(Math.max(1, rule.minGroups()), replicas / minClusters(level + 1)));
     }
 }

@@ -2,10 +2,10 @@ package dev.portolan.scheduler;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.scheduler.divide.Allotment;
-import dev.portolan.scheduler.explain.Standings;
-import dev.portolan.scheduler.filter.Ruling;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Arrays;
 import java.util.List;
@@ -17,48 +17,48 @@ import java.util.Map;
  * division. For one decision and thread.
  */
 final class StatefulDivision {
-    private final Standings standings;
-    private final Scene scene;
+    private final ClusterRanking ranking;
+    private final SchedulingContext context;
     private final Map<ClusterName, Integer> pinned;
-    private final Allotment preferred;
+    private final ReplicaAllocation preferred;
     private final int[] shares;
 
     /**
      * @param preferred the division that the policy would make without regard to volumes
      */
-    StatefulDivision(Standings standings, Allotment preferred) {
-        this.standings = standings;
-        this.scene = standings.scene();
-        this.pinned = scene.request().pinnedByVolumes();
+    StatefulDivision(ClusterRanking ranking, ReplicaAllocation preferred) {
+        this.ranking = ranking;
+        this.context = ranking.context();
+        this.pinned = context.request().pinnedByVolumes();
         this.preferred = preferred;
-        this.shares = new int[scene.size()];
+        this.shares = new int[context.clusterCount()];
     }
 
     /**
      * @param admitted the number of replicas that quotas admit
      */
-    Allotment divide(int admitted) {
+    ReplicaAllocation divide(int admitted) {
         keepAssigned();
         scaleDownTo(admitted);
         resumeUpTo(admitted);
         addNew(admitted - pinned.values().stream().mapToInt(Integer::intValue).sum());
 
-        if (scene.request().policy().spec().replicas().allOrNothing()
-                && !scene.isPlaced()
-                && placed() < scene.request().workload().replicas()) {
+        if (context.request().policy().spec().replicas().allOrNothing()
+                && !context.isPlaced()
+                && placed() < context.request().workload().replicas()) {
             Arrays.fill(shares, 0);
         }
 
-        var result = new Allotment(scene.size());
+        var result = new ReplicaAllocation(context.clusterCount());
         int unreachable = 0;
         for (int c = 0; c < shares.length; c++) {
             result.add(c, shares[c]);
-            if (!scene.fleet().isReady(c) && !standings.rulings().of(c).keeps()) {
+            if (!context.fleet().isReady(c) && !ranking.filterResults().get(c).keepsReplicas()) {
                 unreachable += shares[c];
             }
         }
-        result.holdBack(preferred.heldBack());
-        result.missing(scene.request().workload().replicas() - placed() + unreachable);
+        result.addBlockedByQuota(preferred.blockedByQuota());
+        result.setUnplaced(context.request().workload().replicas() - placed() + unreachable);
         return result;
     }
 
@@ -67,12 +67,12 @@ final class StatefulDivision {
  */
     private void keepAssigned() {
         for (ClusterReplicas share :
-                scene.request()
+                context.request()
                         .current()
                         .map(placement -> placement.spec().clusters())
                         .orElse(List.of())) {
-            int c = scene.fleet().position(share.cluster());
-            if (c >= 0 && standings.rulings().of(c) != Ruling.BARRED) {
+            int c = context.fleet().indexOf(share.cluster());
+            if (c >= 0 && ranking.filterResults().get(c) != FilterResult.FORBID) {
                 shares[c] = share.replicas();
             }
         }
@@ -89,8 +89,8 @@ final class StatefulDivision {
 
     private void resumeUpTo(int replicas) {
         int missing = replicas - placed();
-        for (int c : standings.ranked()) {
-            int possible = Math.min(withVolumes(c), standings.cap(c));
+        for (int c : ranking.ranked()) {
+            int possible = Math.min(replicasWithVolumes(c), ranking.maxReplicas(c));
             int resumed = Math.clamp((long) possible - shares[c], 0, missing);
             shares[c] += resumed;
             missing -= resumed;
@@ -98,22 +98,22 @@ final class StatefulDivision {
     }
 
     private void addNew(int replicas) {
-        int maxClusters = scene.request().policy().spec().replicas().maxClusters();
+        int maxClusters = context.request().policy().spec().replicas().maxClusters();
         int clusters = pinned.size();
-        int left = Math.max(0, replicas);
-        for (int c : standings.ranked()) {
-            boolean isNew = withVolumes(c) == 0;
-            int added = Math.clamp((long) preferred.share(c) - shares[c], 0, left);
+        int remaining = Math.max(0, replicas);
+        for (int c : ranking.ranked()) {
+            boolean isNew = replicasWithVolumes(c) == 0;
+            int added = Math.clamp((long) preferred.share(c) - shares[c], 0, remaining);
             if (added > 0 && (!isNew || maxClusters == 0 || clusters < maxClusters)) {
                 shares[c] += added;
-                left -= added;
+                remaining -= added;
                 clusters += isNew ? 1 : 0;
             }
         }
     }
 
-    private int withVolumes(int cluster) {
-        return pinned.getOrDefault(scene.member(cluster).name(), 0);
+    private int replicasWithVolumes(int cluster) {
+        return pinned.getOrDefault(context.member(cluster).name(), 0);
     }
 
     private int placed() {

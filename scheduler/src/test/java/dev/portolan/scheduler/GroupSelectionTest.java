@@ -1,21 +1,21 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.SINCE;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.policy.SpreadRule;
-import dev.portolan.scheduler.divide.Evenly;
-import dev.portolan.scheduler.fleet.Fleet;
+import dev.portolan.scheduler.divide.EvenDivision;
+import dev.portolan.scheduler.fleet.FleetIndex;
 
 import org.junit.jupiter.api.Test;
 
@@ -38,52 +38,52 @@ final class GroupSelectionTest {
     private static final List<Division> DIVISIONS = List.of(Division.values());
 
     private final Map<String, Double> scores = new TreeMap<>();
-    private final Map<String, Integer> room = new TreeMap<>();
+    private final Map<String, Integer> podCapacity = new TreeMap<>();
 
     @Test
     void innerMinimumsDecideWhichRegionIsChosen() {
-        region("w", 90, 90);
-        region("e", 10, 10, 10);
+        addRegion("w", 90, 90);
+        addRegion("e", 10, 10, 10);
         for (PolicyFixture policy : everyMode()) {
-            policy.spreading("region", 1, 1, 0).spreading("cluster", 3, 0, 0);
+            policy.withSpread("region", 1, 1, 0).withSpread("cluster", 3, 0, 0);
             assertThat(shares(web(6), policy)).containsOnlyKeys("e0", "e1", "e2");
         }
     }
 
     @Test
     void everyClusterThatGetsReplicasCountsForItsRegion() {
-        region("w", 90, 10, 10);
-        region("e", 80, 80, 80);
+        addRegion("w", 90, 10, 10);
+        addRegion("e", 80, 80, 80);
         for (PolicyFixture policy : everyMode()) {
-            policy.spreading("region", 0, 1, 0).spreading("cluster", 3, 0, 0);
+            policy.withSpread("region", 0, 1, 0).withSpread("cluster", 3, 0, 0);
             assertThat(shares(web(6), policy)).containsOnlyKeys("e0", "e1", "e2");
         }
-        assertThat(shares(web(6), even().spreading("region", 0, 1, 0)))
+        assertThat(shares(web(6), even().withSpread("region", 0, 1, 0)))
                 .containsOnlyKeys("e0", "e1", "e2");
         assertThat(
                         shares(
                                 web(6),
-                                aPolicy("p").dividing(Division.Pack).spreading("region", 0, 1, 0)))
+                                aPolicy("p").dividing(Division.Pack).withSpread("region", 0, 1, 0)))
                 .containsOnlyKeys("w0");
     }
 
     @Test
     void aPlacementThatCannotSatisfyTheRulesStaysAsItIs() {
-        region("w", 90);
-        region("e", 10);
-        PolicyFixture policy = even().spreading("region", 0, 2, 0).spreading("cluster", 3, 0, 0);
+        addRegion("w", 90);
+        addRegion("e", 10);
+        PolicyFixture policy = even().withSpread("region", 0, 2, 0).withSpread("cluster", 3, 0, 0);
         assertThat(shares(web(2).placedOn("w0", 1).placedOn("e0", 1), policy))
                 .isEqualTo(shares(web(2), policy));
     }
 
     @Test
     void avoidingDisruptionDoesNotOpenAnIncompleteRegionLater() {
-        region("w", 90);
-        region("e", 10, 10);
+        addRegion("w", 90);
+        addRegion("e", 10, 10);
         PolicyFixture policy =
                 even().avoidingDisruption()
-                        .spreading("region", 0, 2, 1)
-                        .spreading("cluster", 2, 0, 0);
+                        .withSpread("region", 0, 2, 1)
+                        .withSpread("cluster", 2, 0, 0);
         assertThat(shares(web(4).placedOn("e0", 2).placedOn("e1", 2), policy))
                 .containsOnlyKeys("e0", "e1");
     }
@@ -91,35 +91,35 @@ final class GroupSelectionTest {
     @Test
     void theRebalancerPrefersTheSameRegions() {
         var fleet =
-                new Fleet(
+                new FleetIndex(
                         aFleet(
-                                        aCluster("e0").in("p", "e"),
-                                        aCluster("e1").in("p", "e"),
-                                        aCluster("w0").in("p", "w"))
+                                        aCluster("e0").inRegion("p", "e"),
+                                        aCluster("e1").inRegion("p", "e"),
+                                        aCluster("w0").inRegion("p", "w"))
                                 .build()
                                 .members());
-        var rules =
-                new Rules(
+        var ruleViolationCounter =
+                new RuleViolationCounter(
                         fleet,
-                        even().spreading("region", 1, 0, 0)
-                                .spreading("cluster", 2, 0, 0)
+                        even().withSpread("region", 1, 0, 0)
+                                .withSpread("cluster", 2, 0, 0)
                                 .build()
                                 .spec(),
                         BitSet.valueOf(new long[] {0b111}),
                         new BitSet(),
                         2);
-        assertThat(rules.broken(new int[] {2, 2, 0})).isZero();
-        assertThat(rules.broken(new int[] {1, 1, 2})).isPositive();
+        assertThat(ruleViolationCounter.countViolations(new int[] {2, 2, 0})).isZero();
+        assertThat(ruleViolationCounter.countViolations(new int[] {1, 1, 2})).isPositive();
     }
 
     @Test
     void aRegionThatLosesAClusterIsNotEvacuated() {
-        region("w", 50);
-        region("e", 50, 50);
+        addRegion("w", 50);
+        addRegion("e", 50, 50);
         assertThat(
                         shares(
                                 web(4).placedOn("w0", 1).placedOn("e0", 1).placedOn("e1", 1),
-                                even().spreading("region", 1, 0, 0).spreading("cluster", 2, 0, 0)))
+                                even().withSpread("region", 1, 0, 0).withSpread("cluster", 2, 0, 0)))
                 .containsKey("w0");
     }
 
@@ -135,13 +135,13 @@ final class GroupSelectionTest {
             PolicyFixture policy =
                     aPolicy("p")
                             .dividing(DIVISIONS.get(seed % DIVISIONS.size()))
-                            .spreading("region", outer.minGroups(), outer.maxGroups(), 0)
-                            .spreading("cluster", inner.minGroups(), inner.maxGroups(), 0);
+                            .withSpread("region", outer.minGroups(), outer.maxGroups(), 0)
+                            .withSpread("cluster", inner.minGroups(), inner.maxGroups(), 0);
             if (subsets().anyMatch(used -> isSolution(used, replicas, outer, inner))) {
                 solvable++;
                 Map<String, Integer> shares = shares(web(replicas), policy);
                 assertThat(isSolution(shares.keySet(), replicas, outer, inner))
-                        .as("seed %d: %s of %s under %s, %s", seed, shares, room, outer, inner)
+                        .as("seed %d: %s of %s under %s, %s", seed, shares, podCapacity, outer, inner)
                         .isTrue();
             }
         }
@@ -156,21 +156,21 @@ final class GroupSelectionTest {
             int replicas = random.nextInt(1, 6);
             Division division = DIVISIONS.get(seed % DIVISIONS.size());
             double chosen =
-                    total(
+                    totalScore(
                             shares(
                                     web(replicas),
-                                    aPolicy("p").dividing(division).spreading("region", 0, 1, 0)));
-            for (List<String> region : byRegion(room.keySet())) {
+                                    aPolicy("p").dividing(division).withSpread("region", 0, 1, 0)));
+            for (List<String> region : byRegion(podCapacity.keySet())) {
                 Map<String, Integer> alone =
                         shares(
                                 web(replicas),
                                 aPolicy("p")
                                         .dividing(division)
                                         .allOrNothing()
-                                        .filling("only", region.toArray(String[]::new)));
+                                        .withClusterGroup("only", region.toArray(String[]::new)));
                 assertThat(chosen)
                         .as("seed %d against %s", seed, alone)
-                        .isGreaterThanOrEqualTo(total(alone));
+                        .isGreaterThanOrEqualTo(totalScore(alone));
             }
         }
     }
@@ -178,9 +178,9 @@ final class GroupSelectionTest {
     @Test
     void nestedTrialsOnALargeFleetStayWithinTheBudget() {
         int depth = 5;
-        List<ClusterFixture> clusters = new ArrayList<>();
+        List<MemberClusterFixture> clusters = new ArrayList<>();
         for (int c = 0; c < Math.powExact(5, depth); c++) {
-            ClusterFixture cluster = aCluster("c" + c).withCores(4);
+            MemberClusterFixture cluster = aCluster("c" + c).withCores(4);
             for (int level = 0; level < depth; level++) {
                 cluster.withLabel("level" + level, "v" + c / Math.powExact(5, level) % 5);
             }
@@ -188,21 +188,21 @@ final class GroupSelectionTest {
         }
         PolicyFixture policy = even();
         for (int level = 0; level < depth; level++) {
-            policy.spreading("level" + level, 4, 4, 1);
+            policy.withSpread("level" + level, 4, 4, 1);
         }
         var divisions = new AtomicInteger();
-        Profile standard = Profile.standard();
+        SchedulerProfile standard = SchedulerProfile.standard();
         var counting = new EnumMap<>(standard.divisions());
         counting.put(
                 Division.Even,
                 (replicas, slots) -> {
                     divisions.incrementAndGet();
-                    return new Evenly().divide(replicas, slots);
+                    return new EvenDivision().divide(replicas, slots);
                 });
 
         Plan plan =
-                new Scheduler(new Profile(standard.filters(), standard.scores(), counting))
-                        .decide(aFleet(clusters).build(), web(1024).under(policy), SINCE);
+                new Scheduler(new SchedulerProfile(standard.filters(), standard.scorers(), counting))
+                        .decide(aFleet(clusters).build(), web(1024).requestWith(policy), TRANSITION_TIME);
 
         assertThat(plan.clusters()).hasSize(1024);
         assertThat(divisions)
@@ -213,7 +213,7 @@ final class GroupSelectionTest {
     private boolean isSolution(
             Collection<String> used, int replicas, SpreadRule outer, SpreadRule inner) {
         return used.size() <= replicas
-                && used.stream().mapToInt(room::get).sum() >= replicas
+                && used.stream().mapToInt(podCapacity::get).sum() >= replicas
                 && allows(outer, byRegion(used).size())
                 && byRegion(used).stream().allMatch(region -> allows(inner, region.size()));
     }
@@ -227,35 +227,35 @@ final class GroupSelectionTest {
     }
 
     private Stream<List<String>> subsets() {
-        List<String> names = List.copyOf(room.keySet());
+        List<String> names = List.copyOf(podCapacity.keySet());
         return IntStream.range(1, 1 << names.size())
                 .mapToObj(bits ->
                         BitSet.valueOf(new long[] {bits}).stream().mapToObj(names::get).toList());
     }
 
-    private double total(Map<String, Integer> shares) {
+    private double totalScore(Map<String, Integer> shares) {
         return shares.keySet().stream()
                 .mapToDouble(name -> scores.get(name) * shares.get(name))
                 .sum();
     }
 
-    private static SpreadRule randomRule(String by, SplittableRandom random) {
+    private static SpreadRule randomRule(String topologyKey, SplittableRandom random) {
         int min = random.nextInt(4);
-        return new SpreadRule(by, min, random.nextBoolean() ? 0 : min + random.nextInt(2), 0);
+        return new SpreadRule(topologyKey, min, random.nextBoolean() ? 0 : min + random.nextInt(2), 0);
     }
 
     private void randomFleet(SplittableRandom random) {
-        room.clear();
+        podCapacity.clear();
         for (String name : List.of("a", "b", "c")) {
-            region(name, random.ints(random.nextInt(1, 4), 0, 100).toArray());
+            addRegion(name, random.ints(random.nextInt(1, 4), 0, 100).toArray());
         }
-        room.replaceAll((_, _) -> random.nextInt(1, 6));
+        podCapacity.replaceAll((_, _) -> random.nextInt(1, 6));
     }
 
-    private void region(String name, int... clusterScores) {
+    private void addRegion(String name, int... clusterScores) {
         for (int i = 0; i < clusterScores.length; i++) {
             scores.put(name + i, (double) clusterScores[i]);
-            room.put(name + i, 10);
+            podCapacity.put(name + i, 10);
         }
     }
 
@@ -276,13 +276,13 @@ final class GroupSelectionTest {
     }
 
     private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {
-        List<ClusterFixture> clusters = new ArrayList<>();
-        room.forEach((name, pods) ->
+        List<MemberClusterFixture> clusters = new ArrayList<>();
+        podCapacity.forEach((name, pods) ->
                 clusters.add(
-                        ConformanceCases.holding(
-                                aCluster(name).in("p", name.substring(0, 1)), pods)));
-        return ConformanceCases.shares(
-                ConformanceCases.rankingBy(scores)
-                        .decide(aFleet(clusters).build(), workload.under(policy), SINCE));
+                        SchedulerConformance.withPodCapacity(
+                                aCluster(name).inRegion("p", name.substring(0, 1)), pods)));
+        return SchedulerConformance.shares(
+                SchedulerConformance.rankingBy(scores)
+                        .decide(aFleet(clusters).build(), workload.requestWith(policy), TRANSITION_TIME));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aJob;
@@ -8,7 +8,7 @@ import static dev.portolan.model.fixture.WorkloadFixture.aJob;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
@@ -20,7 +20,7 @@ import java.util.Map;
 
 class JobPlacementTest {
     private final PolicyFixture policy =
-            aPolicy("all").dividing(ReplicaRule.Division.Even).atMost(1);
+            aPolicy("all").dividing(ReplicaRule.Division.Even).withMaxClusters(1);
 
     @Test
     void aPendingJobMovesOnlyIfNoPodRuns() {
@@ -30,7 +30,7 @@ class JobPlacementTest {
                                 aJob("sum")
                                         .withReplicas(4)
                                         .placedOn("fra", 4)
-                                        .pending("fra", 4, ClusterFixture.SINCE)))
+                                        .withPendingPods("fra", 4, MemberClusterFixture.TRANSITION_TIME)))
                 .containsOnlyKeys("lon");
         assertThat(
                         shares(
@@ -38,7 +38,7 @@ class JobPlacementTest {
                                 aJob("sum")
                                         .withReplicas(4)
                                         .placedOn("fra", 4)
-                                        .pending("fra", 2, ClusterFixture.SINCE, 2)))
+                                        .withPendingPods("fra", 2, MemberClusterFixture.TRANSITION_TIME, 2)))
                 .isEqualTo(Map.of("fra", 4));
     }
 
@@ -48,14 +48,14 @@ class JobPlacementTest {
                 aJob("sum")
                         .withReplicas(4)
                         .requesting("1", "1Mi")
-                        .refusedBy("lon", 0, ClusterFixture.SINCE)
+                        .refusedBy("lon", 0, MemberClusterFixture.TRANSITION_TIME)
                         .placedOn("lon", 4);
         assertThat(shares(aCluster("fra").withNodes(1, 2, 8), job)).isEqualTo(Map.of("lon", 4));
     }
 
     @Test
     void aStartedJobFinishesOnADrainedCluster() {
-        ClusterFixture drained = aCluster("fra").withTaint("drain", "", Taint.Effect.NoExecute);
+        MemberClusterFixture drained = aCluster("fra").withTaint("drain", "", Taint.Effect.NoExecute);
         assertThat(shares(drained, aJob("sum").appliedOn("fra", 1))).containsOnlyKeys("fra");
         assertThat(shares(drained, aJob("sum").placedOn("fra", 1))).containsOnlyKeys("lon");
     }
@@ -64,14 +64,14 @@ class JobPlacementTest {
     void aStartedJobLeavesALostCluster() {
         assertThat(
                         shares(
-                                aCluster("fra").notReadySince(ClusterFixture.SINCE),
+                                aCluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME),
                                 aJob("sum").appliedOn("fra", 1)))
                 .containsOnlyKeys("lon");
     }
 
     @Test
     void aJobSkipsAClusterGroupThatCannotHoldAllOfIt() {
-        policy.filling("first", "fra").filling("second", "lon");
+        policy.withClusterGroup("first", "fra").withClusterGroup("second", "lon");
         assertThat(
                         shares(
                                 aCluster("fra").withNodes(1, 2, 8),
@@ -80,16 +80,16 @@ class JobPlacementTest {
     }
 
     @Test
-    void aJobWaitsForRoomForAllOfItsPods() {
+    void aJobWaitsUntilAllOfItsPodsFit() {
         Plan plan =
-                Decisions.decide(
+                SchedulerFixture.decide(
                         aFleet(aCluster("fra").withNodes(1, 2, 8)),
-                        aJob("sum").withReplicas(4).requesting("1", "1Mi").under(policy));
+                        aJob("sum").withReplicas(4).requesting("1", "1Mi").requestWith(policy));
         assertThat(plan.clusters()).isEmpty();
-        assertThat(Decisions.verdict(plan, "fra").reason()).contains("capacity for 2 of the 4 pods");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("capacity for 2 of the 4 pods");
     }
 
-    private Map<String, Integer> shares(ClusterFixture fra, WorkloadFixture job) {
-        return Decisions.shares(Decisions.decide(aFleet(fra, aCluster("lon")), job.under(policy)));
+    private Map<String, Integer> shares(MemberClusterFixture fra, WorkloadFixture job) {
+        return SchedulerFixture.shares(SchedulerFixture.decide(aFleet(fra, aCluster("lon")), job.requestWith(policy)));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule;
@@ -23,7 +23,7 @@ import java.util.Map;
 /** The nodes have 1, 2 and 4 cores, so the number of pods placed identifies the nodes used. */
 class NodeConstraintsTest {
     private final PolicyFixture policy = aPolicy("all").dividing(ReplicaRule.Division.Pack);
-    private final ClusterFixture fra =
+    private final MemberClusterFixture fra =
             aCluster("fra")
                     .andPool(
                             1,
@@ -110,7 +110,7 @@ class NodeConstraintsTest {
 {} | allow the pod on 2 of its 3 nodes
 """)
     void explainsARefusal(String podSpec, String message) {
-        assertThat(Decisions.verdict(decide(podSpec, "3"), "fra").toString()).contains(message);
+        assertThat(SchedulerFixture.verdict(decide(podSpec, "3"), "fra").toString()).contains(message);
     }
 
     @ParameterizedTest
@@ -121,18 +121,18 @@ class NodeConstraintsTest {
                         .constrainedBy("{'nodeSelector':{'" + label + "':'yes'}}")
                         .placedOn("fra", 1);
         Plan plan =
-                Decisions.decide(
-                        aFleet(fra, aCluster("lon")), web.under(policy.avoidingDisruption()));
-        assertThat(Decisions.shares(plan)).containsOnlyKeys(cluster);
+                SchedulerFixture.decide(
+                        aFleet(fra, aCluster("lon")), web.requestWith(policy.avoidingDisruption()));
+        assertThat(SchedulerFixture.shares(plan)).containsOnlyKeys(cluster);
     }
 
     private Plan decide(String podSpec, String cpu) {
-        return Decisions.decide(
+        return SchedulerFixture.decide(
                 aFleet(fra),
                 aDeployment("web")
                         .withReplicas(9)
                         .requesting(cpu, "1Mi")
                         .constrainedBy(podSpec)
-                        .under(policy));
+                        .requestWith(policy));
     }
 }

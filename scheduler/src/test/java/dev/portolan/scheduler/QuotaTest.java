@@ -1,20 +1,20 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
-import static dev.portolan.scheduler.Decisions.shares;
-import static dev.portolan.scheduler.Decisions.verdict;
+import static dev.portolan.scheduler.SchedulerFixture.shares;
+import static dev.portolan.scheduler.SchedulerFixture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
@@ -40,12 +40,12 @@ final class QuotaTest {
 
     @Test
     void aWorkloadScaledToZeroIgnoresPerClusterQuotas() {
-        assertThat(decide(web(0).limitedTo("4", "cpu", "0", "fra"), evenly()).unplaced()).isZero();
+        assertThat(decide(web(0).withQuota("4", "cpu", "0", "fra"), evenly()).unplaced()).isZero();
     }
 
     @Test
-    void placesWhatTheQuotaLeavesAndSaysWhatHoldsBackTheRest() {
-        Plan plan = decide(web(3).limitedTo("16", "requests.cpu", "12"), evenly());
+    void placesReplicasUpToTheQuotaAndExplainsTheRest() {
+        Plan plan = decide(web(3).withQuota("16", "requests.cpu", "12"), evenly());
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(plan.unplaced()).isEqualTo(2);
@@ -59,9 +59,9 @@ final class QuotaTest {
     }
 
     @Test
-    void placesNothingWhereTheQuotaIsUsedUp() {
+    void placesNothingIfTheQuotaIsExhausted() {
         for (PolicyFixture policy : new PolicyFixture[] {evenly(), aPolicy("p")}) {
-            Plan plan = decide(web(1).limitedTo("14", "cpu", "12"), policy);
+            Plan plan = decide(web(1).withQuota("14", "cpu", "12"), policy);
 
             assertThat(plan.clusters()).isEmpty();
             assertThat(plan.unplaced()).isOne();
@@ -70,17 +70,17 @@ final class QuotaTest {
                             "fits nowhere; quota team of namespace shop: 12 of 14 cpu used by"
                                 + " others, 3 asked for, fits 0 of 1 replica; refused by quota: 2");
             assertThat(verdict(plan, "fra"))
-                    .returns("quota", Verdict::refusedBy)
+                    .returns("quota", PlacementVerdict::refusedBy)
                     .returns(
                             "quota team of namespace shop: 12 of 14 cpu used by others, 3 asked"
                                     + " for, fits 0 of 1 replica",
-                            Verdict::reason);
+                            PlacementVerdict::reason);
         }
     }
 
     @Test
-    void placesNoneWhereAllAreWantedAndTheQuotaAdmitsSome() {
-        Plan plan = decide(web(3).limitedTo("6", "cpu", "0"), evenly().allOrNothing());
+    void allOrNothingPlacesNothingIfTheQuotaAdmitsOnlySome() {
+        Plan plan = decide(web(3).withQuota("6", "cpu", "0"), evenly().allOrNothing());
 
         assertThat(plan.clusters()).isEmpty();
         assertThat(plan.unplaced()).isEqualTo(3);
@@ -90,51 +90,51 @@ final class QuotaTest {
     }
 
     @Test
-    void sharesOutDuplicatesAsFarAsTheQuotaGoes() {
-        Plan plan = decide(web(2).limitedTo("10", "cpu", "0"), aPolicy("all"));
+    void duplicatesUntilTheQuotaIsExhausted() {
+        Plan plan = decide(web(2).withQuota("10", "cpu", "0"), aPolicy("all"));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(plan.unplaced()).isOne();
         assertThat(plan.reason())
                 .endsWith("0 of 10 cpu used by others, 12 asked for, fits 3 of 4 replicas");
 
-        Plan one = decide(web(2).limitedTo("7", "cpu", "0"), aPolicy("all"));
-        assertThat(shares(one)).isEqualTo(Map.of("fra", 2));
-        assertThat(one.unplaced()).as("the replicas meant for lon").isEqualTo(2);
+        Plan singleCopy = decide(web(2).withQuota("7", "cpu", "0"), aPolicy("all"));
+        assertThat(shares(singleCopy)).isEqualTo(Map.of("fra", 2));
+        assertThat(singleCopy.unplaced()).as("the replicas meant for lon").isEqualTo(2);
     }
 
     @Test
-    void theStrictestOfSeveralQuotasCounts() {
+    void strictestQuotaApplies() {
         WorkloadFixture web =
-                web(5).limitedTo("16", "cpu", "0")
-                        .limitedTo("4", "pods", "1")
-                        .limitedTo("2Gi", "requests.memory", "0");
+                web(5).withQuota("16", "cpu", "0")
+                        .withQuota("4", "pods", "1")
+                        .withQuota("2Gi", "requests.memory", "0");
 
         assertThat(decide(web, evenly()).reason())
                 .endsWith("0 of 2Gi memory used by others, 5Gi asked for, fits 2 of 5 replicas");
     }
 
     @Test
-    void keepsToTheLimitOfOneCluster() {
-        Plan plan = decide(web(4).limitedTo("4", "cpu", "0", "fra"), evenly());
+    void respectsAPerClusterLimit() {
+        Plan plan = decide(web(4).withQuota("4", "cpu", "0", "fra"), evenly());
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 1, "lon", 3));
 
-        Plan without = decide(web(4).limitedTo("4", "cpu", "2", "fra"), aPolicy("all"));
-        assertThat(shares(without)).isEqualTo(Map.of("lon", 4));
-        assertThat(without.cramped()).as("a higher limit would improve the plan").isTrue();
-        assertThat(verdict(without, "fra").reason())
+        Plan withoutFra = decide(web(4).withQuota("4", "cpu", "2", "fra"), aPolicy("all"));
+        assertThat(shares(withoutFra)).isEqualTo(Map.of("lon", 4));
+        assertThat(withoutFra.capacityLimited()).as("a higher limit would improve the plan").isTrue();
+        assertThat(verdict(withoutFra, "fra").reason())
                 .isEqualTo(
                         "quota team of namespace shop: 2 of 4 cpu on fra used by others, 12 asked"
                                 + " for, fits 0 of 4 replicas");
     }
 
     @Test
-    void whatRunsStaysWhenAQuotaIsLoweredAndMayStillMove() {
-        WorkloadFixture running = web(3).placedOn("fra", 3).limitedTo("2", "cpu", "5");
+    void loweredQuotaLetsRunningReplicasStayAndMove() {
+        WorkloadFixture running = web(3).placedOn("fra", 3).withQuota("2", "cpu", "5");
         assertThat(shares(decide(running, aPolicy("p").dividing(Division.Pack))))
                 .isEqualTo(Map.of("fra", 3));
 
-        Plan moved = decide(running, aPolicy("p").dividing(Division.Pack).notOn("fra"));
+        Plan moved = decide(running, aPolicy("p").dividing(Division.Pack).excludingClusters("fra"));
         assertThat(shares(moved)).isEqualTo(Map.of("lon", 3));
         assertThat(moved.unplaced()).isZero();
 
@@ -144,28 +144,28 @@ final class QuotaTest {
     }
 
     @Test
-    void podsHaveToSayWhatTheyRequestOfWhatIsLimited() {
-        ResourceVector nothing = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
-        Plan silent = decide(web(1).requesting(nothing).limitedTo("9", "cpu", "0"), evenly());
-        assertThat(silent.clusters()).isEmpty();
-        assertThat(silent.reason())
+    void podsMustRequestALimitedResource() {
+        ResourceVector noRequests = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
+        Plan withoutRequests = decide(web(1).requesting(noRequests).withQuota("9", "cpu", "0"), evenly());
+        assertThat(withoutRequests.clusters()).isEmpty();
+        assertThat(withoutRequests.reason())
                 .contains("cpu is limited, and the pods do not say how much they request");
 
-        Plan other =
-                decide(web(1).requesting(nothing).limitedTo("0", "nvidia.com/gpu", "0"), evenly());
-        assertThat(other.unplaced()).isZero();
+        Plan gpuQuotaOnly =
+                decide(web(1).requesting(noRequests).withQuota("0", "nvidia.com/gpu", "0"), evenly());
+        assertThat(gpuQuotaOnly.unplaced()).isZero();
     }
 
     @Test
-    void holdsNothingBackThatHasNoReplicas() {
-        assertThat(decide(web(0).limitedTo("0", "cpu", "0"), evenly()).clusters()).hasSize(1);
+    void quotaDoesNotBlockObjectsWithoutReplicas() {
+        assertThat(decide(web(0).withQuota("0", "cpu", "0"), evenly()).clusters()).hasSize(1);
         assertThat(decide(aConfigMap("settings"), aPolicy("all")).clusters()).hasSize(2);
     }
 
     private Plan decide(WorkloadFixture workload, PolicyFixture policy) {
         return scheduler.decide(
                 aFleet(aCluster("fra").withCores(40), aCluster("lon").withCores(40)).build(),
-                workload.under(policy),
-                ClusterFixture.SINCE);
+                workload.requestWith(policy),
+                MemberClusterFixture.TRANSITION_TIME);
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
 import org.junit.jupiter.api.Test;
@@ -26,19 +26,19 @@ final class RateTest {
     private static final FleetView FLEET =
             aFleet(
                             List.of(
-                                    aCluster("cheap").in("aws", "ap-south-1").costing(0.02),
-                                    aCluster("clean").in("aws", "eu-north-1").costing(0.04),
-                                    aCluster("own").in("", "basement")))
+                                    aCluster("cheap").inRegion("aws", "ap-south-1").withCost(0.02),
+                                    aCluster("clean").inRegion("aws", "eu-north-1").withCost(0.04),
+                                    aCluster("own").inRegion("", "basement")))
                     .build();
 
     @Test
-    void theCheapestOrTheCleanestIsTaken() {
+    void choosesTheCheapestOrLowestCarbonCluster() {
         assertThat(place(5, 0).clusters().getFirst().cluster().value()).isEqualTo("cheap");
         assertThat(place(0, 5).clusters().getFirst().cluster().value()).isEqualTo("clean");
     }
 
     @Test
-    void whatIsNotKnownCountsAsTheWorst() {
+    void unknownRateCountsAsTheWorstKnown() {
         assertThat(scores(place(5, 0), "cost"))
                 .isEqualTo(
                         Map.of(
@@ -55,10 +55,10 @@ final class RateTest {
                 .decide(
                         FLEET,
                         aDeployment("web")
-                                .under(
+                                .requestWith(
                                         aPolicy("all")
                                                 .dividing(Division.Pack)
-                                                .weighing(cost, carbon)),
+                                                .withWeights(cost, carbon)),
                         Instant.EPOCH);
     }
 
@@ -70,12 +70,12 @@ final class RateTest {
                                 verdict ->
                                         verdict.scores().stream()
                                                 .filter(score -> score.name().equals(name))
-                                                .map(RateTest::print)
+                                                .map(RateTest::format)
                                                 .findFirst()
                                                 .orElse("")));
     }
 
-    private static String print(Verdict.Score score) {
+    private static String format(PlacementVerdict.Score score) {
         return score.value() + ": " + score.detail();
     }
 }

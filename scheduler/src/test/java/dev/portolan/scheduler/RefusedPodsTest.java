@@ -1,13 +1,13 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
-import static dev.portolan.scheduler.Decisions.NOW;
-import static dev.portolan.scheduler.Decisions.decide;
-import static dev.portolan.scheduler.Decisions.shares;
-import static dev.portolan.scheduler.Decisions.verdict;
+import static dev.portolan.scheduler.SchedulerFixture.NOW;
+import static dev.portolan.scheduler.SchedulerFixture.decide;
+import static dev.portolan.scheduler.SchedulerFixture.shares;
+import static dev.portolan.scheduler.SchedulerFixture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,35 +29,35 @@ final class RefusedPodsTest {
 
     @Test
     void movesOnlyTheRefusedReplicasAndOnlyAfterTheGracePeriod() {
-        PlacementRequest request = web(1).placedOn("fra", 3).placedOn("lon", 3).under(evenly);
+        PlacementRequest request = web(1).placedOn("fra", 3).placedOn("lon", 3).requestWith(evenly);
         assertThat(shares(decide(fleet, request, NOW.plusSeconds(14))))
                 .isEqualTo(Map.of("fra", 3, "lon", 3));
-        assertThat(shares(later(request))).isEqualTo(Map.of("fra", 1, "lon", 5));
-        assertThat(shares(later(web(1).placedOn("fra", 1).placedOn("lon", 5).under(evenly))))
+        assertThat(shares(decideAfterGracePeriod(request))).isEqualTo(Map.of("fra", 1, "lon", 5));
+        assertThat(shares(decideAfterGracePeriod(web(1).placedOn("fra", 1).placedOn("lon", 5).requestWith(evenly))))
                 .as("the next decision")
                 .isEqualTo(Map.of("fra", 1, "lon", 5));
     }
 
     @Test
-    void doesNotSendThemBack() {
-        Plan plan = later(web(0).placedOn("lon", 6).under(evenly));
+    void doesNotMoveReplicasBackToTheRefusingCluster() {
+        Plan plan = decideAfterGracePeriod(web(0).placedOn("lon", 6).requestWith(evenly));
         assertThat(shares(plan)).isEqualTo(Map.of("lon", 6));
         assertThat(verdict(plan, "fra").toString())
                 .contains("fra refuses its pods: exceeded quota");
     }
 
     @Test
-    void leavesThemInPlaceIfNoOtherClusterTakesThem() {
-        Plan plan = later(web(1).placedOn("fra", 6).under(evenly.onClusters("fra")));
+    void leavesRefusedReplicasInPlaceIfNoOtherClusterTakesThem() {
+        Plan plan = decideAfterGracePeriod(web(1).placedOn("fra", 6).requestWith(evenly.onClusters("fra")));
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 6));
         assertThat(plan.unplaced()).isEqualTo(5);
     }
 
     @Test
     void aDuplicateLeavesOnlyForAnotherCluster() {
-        assertThat(shares(later(web(0).placedOn("fra", 6).under(aPolicy("p").atMost(1)))))
+        assertThat(shares(decideAfterGracePeriod(web(0).placedOn("fra", 6).requestWith(aPolicy("p").withMaxClusters(1)))))
                 .isEqualTo(Map.of("lon", 6));
-        Plan everywhere = later(web(0).placedOn("fra", 6).placedOn("lon", 6).under(aPolicy("p")));
+        Plan everywhere = decideAfterGracePeriod(web(0).placedOn("fra", 6).placedOn("lon", 6).requestWith(aPolicy("p")));
         assertThat(shares(everywhere)).isEqualTo(Map.of("fra", 6, "lon", 6));
         assertThat(everywhere.unplaced()).isEqualTo(6);
     }
@@ -66,7 +66,7 @@ final class RefusedPodsTest {
         return aDeployment("web").withReplicas(6).refusedBy("fra", accepted, NOW);
     }
 
-    private Plan later(PlacementRequest request) {
+    private Plan decideAfterGracePeriod(PlacementRequest request) {
         return decide(fleet, request, NOW.plusSeconds(15));
     }
 }

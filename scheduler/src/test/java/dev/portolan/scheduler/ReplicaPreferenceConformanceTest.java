@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.SINCE;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -14,7 +14,7 @@ import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
-import dev.portolan.scheduler.ConformanceCases.Difference;
+import dev.portolan.scheduler.SchedulerConformance.KnownDifference;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -35,51 +35,51 @@ import java.util.stream.StreamSupport;
  * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by score and name.
  */
 final class ReplicaPreferenceConformanceTest {
-    private static final int PLENTY = 1_000_000;
-    private static final Instant LONG_AGO = SINCE.minus(Duration.ofMinutes(10));
+    private static final int UNLIMITED_PODS = 1_000_000;
+    private static final Instant LONG_AGO = TRANSITION_TIME.minus(Duration.ofMinutes(10));
 
-    private static final Map<String, Difference> DIFFERENCES =
+    private static final Map<String, KnownDifference> DIFFERENCES =
             Map.of(
                     "A022 avoiding disruption",
-                    new Difference(
+                    new KnownDifference(
                             "new replicas go to the emptiest clusters; upstream rounds ideal shares that are never reached",
                             "{a=10, b=10, c=30}"));
 
     @TestFactory
-    Stream<DynamicTest> dividesAsReplicaSchedulingPreferencesDo() throws IOException {
-        return ConformanceCases.read("replica-preference-cases.json", "kubefed").stream()
-                .map(c ->
+    Stream<DynamicTest> matchesKubeFed() throws IOException {
+        return SchedulerConformance.read("replica-preference-cases.json", "kubefed").stream()
+                .map(testCase ->
                         test(
-                                c,
+                                testCase,
                                 "",
-                                !c.path("rebalance").asBoolean(),
-                                c.path("capacity"),
-                                c.path("expected")));
+                                !testCase.path("rebalance").asBoolean(),
+                                testCase.path("capacity"),
+                                testCase.path("expected")));
     }
 
     @TestFactory
-    Stream<DynamicTest> dividesAsThePlannerWithAndWithoutDisruption() throws IOException {
-        return ConformanceCases.read("replica-preference-cases.json", "kubeadmiral").stream()
-                .flatMap(c -> {
+    Stream<DynamicTest> matchesKubeAdmiralInEveryMode() throws IOException {
+        return SchedulerConformance.read("replica-preference-cases.json", "kubeadmiral").stream()
+                .flatMap(testCase -> {
                     List<DynamicTest> modes = new ArrayList<>();
-                    if (c.has("expectedAllModes")) {
-                        for (boolean avoids : new boolean[] {false, true}) {
-                            modes.add(plannerTest(c, avoids, c.path("expectedAllModes")));
+                    if (testCase.has("expectedAllModes")) {
+                        for (boolean avoidsDisruption : new boolean[] {false, true}) {
+                            modes.add(plannerTest(testCase, avoidsDisruption, testCase.path("expectedAllModes")));
                         }
                     }
-                    c.path("expected")
+                    testCase.path("expected")
                             .properties()
                             .forEach(mode ->
                                     modes.add(
                                             plannerTest(
-                                                    c, avoids(mode.getKey()), mode.getValue())));
-                    assertThat(modes).as("modes of %s", c.path("id")).hasSizeGreaterThan(1);
+                                                    testCase, avoidsDisruption(mode.getKey()), mode.getValue())));
+                    assertThat(modes).as("modes of %s", testCase.path("id")).hasSizeGreaterThan(1);
                     return modes.stream();
                 });
     }
 
     /** Modes are named, or numbered with avoidDisruption as the upper bit. */
-    private static boolean avoids(String mode) {
+    private static boolean avoidsDisruption(String mode) {
         return switch (mode) {
             case "avoidDisruption=false", "0", "1" -> false;
             case "avoidDisruption=true", "2", "3" -> true;
@@ -87,80 +87,80 @@ final class ReplicaPreferenceConformanceTest {
         };
     }
 
-    private static DynamicTest plannerTest(JsonNode c, boolean avoids, JsonNode expected) {
+    private static DynamicTest plannerTest(JsonNode testCase, boolean avoidsDisruption, JsonNode expected) {
         return test(
-                c,
-                avoids ? " avoiding disruption" : " rebalancing",
-                avoids,
-                c.path("actualCapacity"),
+                testCase,
+                avoidsDisruption ? " avoiding disruption" : " rebalancing",
+                avoidsDisruption,
+                testCase.path("actualCapacity"),
                 expected.path("plan"));
     }
 
     private static DynamicTest test(
-            JsonNode c, String mode, boolean avoids, JsonNode capacity, JsonNode expected) {
-        String id = c.path("id").asText() + mode;
+            JsonNode testCase, String mode, boolean avoidsDisruption, JsonNode capacity, JsonNode expected) {
+        String id = testCase.path("id").asText() + mode;
         return DynamicTest.dynamicTest(
-                id + " " + c.path("source").asText().replaceAll(".*::", ""),
+                id + " " + testCase.path("source").asText().replaceAll(".*::", ""),
                 () -> {
-                    Plan plan = decide(c, avoids, capacity);
+                    Plan plan = decide(testCase, avoidsDisruption, capacity);
                     int placed = plan.clusters().stream().mapToInt(s -> s.replicas()).sum();
-                    assertThat(placed + plan.unplaced()).isEqualTo(c.path("replicas").asInt());
-                    Map<String, Integer> ours = ConformanceCases.shares(plan);
-                    Map<String, Integer> theirs = new TreeMap<>();
+                    assertThat(placed + plan.unplaced()).isEqualTo(testCase.path("replicas").asInt());
+                    Map<String, Integer> ours = SchedulerConformance.shares(plan);
+                    Map<String, Integer> upstream = new TreeMap<>();
                     expected.properties()
-                            .forEach(e -> theirs.put(e.getKey(), e.getValue().asInt()));
-                    ConformanceCases.compare(
+                            .forEach(entry -> upstream.put(entry.getKey(), entry.getValue().asInt()));
+                    SchedulerConformance.assertConforms(
                             id,
-                            alikeInOrder(c, lowerCased(ours)),
-                            alikeInOrder(c, lowerCased(theirs)),
+                            normalize(testCase, lowerCased(ours)),
+                            normalize(testCase, lowerCased(upstream)),
                             DIFFERENCES);
                 });
     }
 
-    private static Plan decide(JsonNode c, boolean avoids, JsonNode capacity) {
+    private static Plan decide(JsonNode testCase, boolean avoidsDisruption, JsonNode capacity) {
         PolicyFixture policy = aPolicy("p").dividing(Division.Weighted);
-        if (avoids) {
+        if (avoidsDisruption) {
             policy.avoidingDisruption();
         }
-        c.path("preferences")
+        testCase.path("preferences")
                 .properties()
-                .forEach(e -> {
-                    if (!e.getKey().equals("*")) {
-                        prefer(policy, e.getValue(), name(e.getKey()));
+                .forEach(entry -> {
+                    if (!entry.getKey().equals("*")) {
+                        applyPreference(policy, entry.getValue(), name(entry.getKey()));
                     }
                 });
-        if (c.path("preferences").has("*")) {
-            prefer(policy, c.path("preferences").path("*"));
+        if (testCase.path("preferences").has("*")) {
+            applyPreference(policy, testCase.path("preferences").path("*"));
         }
         WorkloadFixture workload =
-                aDeployment("web").withReplicas(c.path("replicas").asInt()).requesting("1", "1Gi");
-        c.path("previous")
+                aDeployment("web").withReplicas(testCase.path("replicas").asInt()).requesting("1", "1Gi");
+        testCase.path("previous")
                 .properties()
-                .forEach(e -> {
-                    int had = e.getValue().asInt();
-                    int runs = capacity.path(e.getKey()).asInt(PLENTY);
-                    workload.placedOn(name(e.getKey()), had);
-                    if (had > runs) {
-                        workload.pending(name(e.getKey()), had - runs, LONG_AGO);
+                .forEach(entry -> {
+                    int assigned = entry.getValue().asInt();
+                    int runnable = capacity.path(entry.getKey()).asInt(UNLIMITED_PODS);
+                    workload.placedOn(name(entry.getKey()), assigned);
+                    if (assigned > runnable) {
+                        workload.withPendingPods(name(entry.getKey()), assigned - runnable, LONG_AGO);
                     }
                 });
-        return ConformanceCases.rankingBy(Map.of())
+        return SchedulerConformance.rankingBy(Map.of())
                 .decide(
                         aFleet(
-                                        clusters(c).stream()
+                                        clusters(testCase).stream()
                                                 .map(name ->
-                                                        ConformanceCases.holding(
+                                                        SchedulerConformance.withPodCapacity(
                                                                 aCluster(name(name)),
-                                                                capacity.path(name).asInt(PLENTY)))
+                                                                capacity.path(name).asInt(UNLIMITED_PODS)))
                                                 .toList())
                                 .build(),
-                        workload.under(policy),
-                        SINCE);
+                        workload.requestWith(policy),
+                        TRANSITION_TIME);
     }
 
-    private static void prefer(PolicyFixture policy, JsonNode preference, String... clusters) {
-        policy.weighing(preference.path("weight").asInt(), clusters);
-        policy.limiting(
+    private static void applyPreference(PolicyFixture policy, JsonNode preference, String... clusters) {
+        policy.withWeights(preference.path("weight").asInt(), clusters);
+        policy.withReplicaLimits(
                 preference.path("minReplicas").asInt(),
                 preference.path("maxReplicas").asInt(),
                 clusters);
@@ -169,22 +169,22 @@ final class ReplicaPreferenceConformanceTest {
     /**
  * Formats the shares, sorted within each set of equivalent clusters so that tie-breaking does not matter.
  */
-    private static String alikeInOrder(JsonNode c, Map<String, Integer> shares) {
-        Map<String, List<String>> alike = new TreeMap<>();
-        for (String cluster : clusters(c)) {
-            JsonNode preferences = c.path("preferences");
-            String known =
+    private static String normalize(JsonNode testCase, Map<String, Integer> shares) {
+        Map<String, List<String>> equivalentClusters = new TreeMap<>();
+        for (String cluster : clusters(testCase)) {
+            JsonNode preferences = testCase.path("preferences");
+            String signature =
                     preferences.path(preferences.has(cluster) ? cluster : "*")
                             + " "
-                            + c.path("previous").path(cluster)
+                            + testCase.path("previous").path(cluster)
                             + " "
-                            + c.path("capacity").path(cluster)
+                            + testCase.path("capacity").path(cluster)
                             + " "
-                            + c.path("actualCapacity").path(cluster);
-            alike.computeIfAbsent(known, key -> new ArrayList<>()).add(name(cluster));
+                            + testCase.path("actualCapacity").path(cluster);
+            equivalentClusters.computeIfAbsent(signature, key -> new ArrayList<>()).add(name(cluster));
         }
         Map<String, Integer> ordered = new TreeMap<>();
-        for (List<String> names : alike.values()) {
+        for (List<String> names : equivalentClusters.values()) {
             List<Integer> sorted =
                     names.stream().map(name -> shares.getOrDefault(name, 0)).sorted().toList();
             for (int i = 0; i < sorted.size(); i++) {
@@ -194,8 +194,8 @@ final class ReplicaPreferenceConformanceTest {
         return ordered.toString();
     }
 
-    private static List<String> clusters(JsonNode c) {
-        return StreamSupport.stream(c.path("clusters").spliterator(), false)
+    private static List<String> clusters(JsonNode testCase) {
+        return StreamSupport.stream(testCase.path("clusters").spliterator(), false)
                 .map(JsonNode::asText)
                 .toList();
     }

@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.SINCE;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
@@ -39,7 +39,7 @@ import java.util.stream.LongStream;
  * Property tests of anti-affinity and quotas over random fleets. A failure reports its seed.
  */
 final class RestrictionsPropertiesTest {
-    private static final Instant NOW = SINCE.plusSeconds(3600);
+    private static final Instant NOW = TRANSITION_TIME.plusSeconds(3600);
     private static final List<ReplicaRule.Division> DIVISIONS =
             List.of(ReplicaRule.Division.values());
     private final Scheduler scheduler = Scheduler.standard();
@@ -50,35 +50,35 @@ final class RestrictionsPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void putsNothingBesideAWorkloadThatEitherIsToBeAwayFrom(long seed) {
+    void neverAddsReplicasThatViolateAntiAffinityInEitherDirection(long seed) {
         Random random = new Random(seed);
-        List<ClusterFixture> clusters = clusters(random);
-        clusters.forEach(cluster -> cluster.in("p", "r" + random.nextInt(3)));
+        List<MemberClusterFixture> clusters = clusters(random);
+        clusters.forEach(cluster -> cluster.inRegion("p", "r" + random.nextInt(3)));
         FleetFixture fleet = aFleet(clusters);
         PolicyFixture policy = policy(random);
         WorkloadFixture workload = workload(random);
         if (random.nextBoolean()) {
-            workload.placedOn(any(clusters, random), 1 + random.nextInt(5));
+            workload.placedOn(randomCluster(clusters, random), 1 + random.nextInt(5));
         }
         Set<String> forbidden = new HashSet<>();
         for (int i = 0; i < 3; i++) {
-            String by = random.nextBoolean() ? "cluster" : "region";
-            String home = any(clusters, random);
-            int what = random.nextInt(3);
-            if (what == 0) {
-                fleet.running("n" + i, home);
-                policy.without("n" + i, by);
-            } else if (what == 1) {
-                fleet.repelling("n" + i, by, home);
+            String topologyKey = random.nextBoolean() ? "cluster" : "region";
+            String neighbourCluster = randomCluster(clusters, random);
+            int relation = random.nextInt(3);
+            if (relation == 0) {
+                fleet.withWorkload("n" + i, neighbourCluster);
+                policy.withAntiAffinity("n" + i, topologyKey);
+            } else if (relation == 1) {
+                fleet.withAntiAffineWorkload("n" + i, topologyKey, neighbourCluster);
             } else {
-                fleet.running("n" + i, home);
+                fleet.withWorkload("n" + i, neighbourCluster);
             }
-            if (what < 2) {
-                forbidden.addAll(together(fleet, home, by));
+            if (relation < 2) {
+                forbidden.addAll(clustersInSameDomain(fleet, neighbourCluster, topologyKey));
             }
         }
 
-        Plan plan = scheduler.decide(fleet.build(), workload.under(policy), NOW);
+        Plan plan = scheduler.decide(fleet.build(), workload.requestWith(policy), NOW);
 
         Map<ClusterName, Integer> before =
                 workload
@@ -96,23 +96,23 @@ final class RestrictionsPropertiesTest {
                                 .isLessThanOrEqualTo(before.getOrDefault(share.cluster(), 0)));
     }
 
-    private static String any(List<ClusterFixture> clusters, Random random) {
+    private static String randomCluster(List<MemberClusterFixture> clusters, Random random) {
         return clusters.get(random.nextInt(clusters.size())).name().value();
     }
 
-    private static List<String> together(FleetFixture fleet, String home, String by) {
-        String region = fleet.cluster(home).build().spec().region();
+    private static List<String> clustersInSameDomain(FleetFixture fleet, String neighbourCluster, String topologyKey) {
+        String region = fleet.cluster(neighbourCluster).build().spec().region();
         return fleet.build().members().stream()
                 .filter(member ->
-                        member.name().value().equals(home)
-                                || (by.equals("region") && member.spec().region().equals(region)))
+                        member.name().value().equals(neighbourCluster)
+                                || (topologyKey.equals("region") && member.spec().region().equals(region)))
                 .map(member -> member.name().value())
                 .toList();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void addsNothingThatAQuotaDoesNotAdmitAndTakesNothingAwayForOne(long seed) {
+    void quotasLimitNewReplicasButNeverRemoveRunningOnes(long seed) {
         Random random = new Random(seed);
         FleetView fleet = aFleet(clusters(random)).build();
         PolicyFixture policy = policy(random);
@@ -122,42 +122,42 @@ final class RestrictionsPropertiesTest {
         WorkloadFixture limited = workload.get();
         if (random.nextBoolean()) {
             Plan before =
-                    scheduler.decide(fleet, workload.get().withReplicas(3).under(policy), NOW);
-            placed(limited, before);
+                    scheduler.decide(fleet, workload.get().withReplicas(3).requestWith(policy), NOW);
+            applyPlan(limited, before);
         }
-        limited.limitedTo(Integer.toString(random.nextInt(9)), "cpu", "1");
-        limited.limitedTo(Integer.toString(random.nextInt(20)), "pods", "2");
-        limited.limitedTo(Integer.toString(random.nextInt(4)), "requests.cpu", "0", "c0");
-        PlacementRequest request = limited.under(policy);
+        limited.withQuota(Integer.toString(random.nextInt(9)), "cpu", "1");
+        limited.withQuota(Integer.toString(random.nextInt(20)), "pods", "2");
+        limited.withQuota(Integer.toString(random.nextInt(4)), "requests.cpu", "0", "c0");
+        PlacementRequest request = limited.requestWith(policy);
         Plan plan = scheduler.decide(fleet, request, NOW);
 
-        Map<ClusterName, Integer> had = shares(request);
-        Map<ClusterName, Integer> gets = shares(plan);
+        Map<ClusterName, Integer> previous = shares(request);
+        Map<ClusterName, Integer> assigned = shares(plan);
         for (QuotaLimit limit : request.quotas()) {
-            int before = limit.cluster().map(c -> had.getOrDefault(c, 0)).orElse(sum(had));
-            int after = limit.cluster().map(c -> gets.getOrDefault(c, 0)).orElse(sum(gets));
+            int before = limit.cluster().map(c -> previous.getOrDefault(c, 0)).orElse(sum(previous));
+            int after = limit.cluster().map(c -> assigned.getOrDefault(c, 0)).orElse(sum(assigned));
             assertThat(
                             after <= before
                                     || limit.admits(workload.get().build().request().times(after)))
-                    .as("seed %d: %s: %s after %s", seed, limit, gets, had)
+                    .as("seed %d: %s: %s after %s", seed, limit, assigned, previous)
                     .isTrue();
         }
-        assertThat(sum(gets))
+        assertThat(sum(assigned))
                 .as("seed %d: retained replicas", seed)
-                .isGreaterThanOrEqualTo(Math.min(replicas, stay(fleet, request, policy)));
+                .isGreaterThanOrEqualTo(Math.min(replicas, retainedWithoutQuotas(fleet, request, policy)));
     }
 
     /**
  * Returns the number of current replicas that a decision without quotas keeps.
  */
-    private int stay(FleetView fleet, PlacementRequest request, PolicyFixture policy) {
-        Map<ClusterName, Integer> had = shares(request);
-        WorkloadFixture free =
-                aDeployment("web").requesting("500m", "64Mi").withReplicas(Math.max(1, sum(had)));
-        had.forEach((cluster, count) -> free.placedOn(cluster.value(), count));
-        return had.isEmpty()
+    private int retainedWithoutQuotas(FleetView fleet, PlacementRequest request, PolicyFixture policy) {
+        Map<ClusterName, Integer> previous = shares(request);
+        WorkloadFixture unlimited =
+                aDeployment("web").requesting("500m", "64Mi").withReplicas(Math.max(1, sum(previous)));
+        previous.forEach((cluster, count) -> unlimited.placedOn(cluster.value(), count));
+        return previous.isEmpty()
                 ? 0
-                : Math.min(sum(had), sum(shares(scheduler.decide(fleet, free.under(policy), NOW))));
+                : Math.min(sum(previous), sum(shares(scheduler.decide(fleet, unlimited.requestWith(policy), NOW))));
     }
 
     private static int sum(Map<ClusterName, Integer> shares) {
@@ -170,7 +170,7 @@ final class RestrictionsPropertiesTest {
                 .collect(Collectors.toMap(ClusterReplicas::cluster, ClusterReplicas::replicas));
     }
 
-    private static WorkloadFixture placed(WorkloadFixture workload, Plan plan) {
+    private static WorkloadFixture applyPlan(WorkloadFixture workload, Plan plan) {
         plan.clusters()
                 .forEach(share -> workload.placedOn(share.cluster().value(), share.replicas()));
         return workload;
@@ -181,12 +181,12 @@ final class RestrictionsPropertiesTest {
                 .collect(Collectors.toMap(ClusterReplicas::cluster, ClusterReplicas::replicas));
     }
 
-    private static List<ClusterFixture> clusters(Random random) {
-        List<ClusterFixture> clusters = new ArrayList<>();
+    private static List<MemberClusterFixture> clusters(Random random) {
+        List<MemberClusterFixture> clusters = new ArrayList<>();
         int count = 1 + random.nextInt(7);
         for (int i = 0; i < count; i++) {
-            ClusterFixture cluster =
-                    aCluster("c" + i).withFree(1 + random.nextInt(4), 8, random.nextInt(8001));
+            MemberClusterFixture cluster =
+                    aCluster("c" + i).withFreeCpu(1 + random.nextInt(4), 8, random.nextInt(8001));
             if (random.nextInt(5) == 0) {
                 cluster.withTaint(
                         "reserved",
@@ -194,11 +194,11 @@ final class RestrictionsPropertiesTest {
                         random.nextBoolean() ? Taint.Effect.NoSchedule : Taint.Effect.NoExecute);
             }
             if (random.nextInt(6) == 0) {
-                cluster.notReadySince(SINCE);
+                cluster.notReadySince(TRANSITION_TIME);
             }
             for (int other = 0; other < count; other++) {
                 if (other != i && random.nextInt(4) > 0) {
-                    cluster.at(1 + random.nextInt(200), "c" + other);
+                    cluster.withLatency(1 + random.nextInt(200), "c" + other);
                 }
             }
             clusters.add(cluster);
@@ -216,10 +216,10 @@ final class RestrictionsPropertiesTest {
         PolicyFixture policy = aPolicy("p");
         if (random.nextInt(4) > 0) {
             policy.dividing(DIVISIONS.get(random.nextInt(DIVISIONS.size())));
-            policy.atLeast(random.nextInt(2));
+            policy.withMinClusters(random.nextInt(2));
         }
         if (random.nextBoolean()) {
-            policy.atMost(1 + random.nextInt(3));
+            policy.withMaxClusters(1 + random.nextInt(3));
         }
         if (random.nextBoolean()) {
             policy.withClientsAt("c0", 1);

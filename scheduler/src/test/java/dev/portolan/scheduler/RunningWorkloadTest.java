@@ -1,15 +1,15 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.SINCE;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
-import static dev.portolan.scheduler.Decisions.NOW;
-import static dev.portolan.scheduler.Decisions.decide;
-import static dev.portolan.scheduler.Decisions.shares;
-import static dev.portolan.scheduler.Decisions.verdict;
+import static dev.portolan.scheduler.SchedulerFixture.NOW;
+import static dev.portolan.scheduler.SchedulerFixture.decide;
+import static dev.portolan.scheduler.SchedulerFixture.shares;
+import static dev.portolan.scheduler.SchedulerFixture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,58 +31,58 @@ import java.util.Map;
  */
 final class RunningWorkloadTest {
     @Test
-    void leavesAWorkloadThatItIsToBeAwayFromOnlyWhereItFindsAnotherPlace() {
+    void antiAffinityEvictsOnlyReplicasThatFitElsewhere() {
         FleetFixture fleet =
                 aFleet(aCluster("fra").withCores(8), aCluster("lon").withCores(1))
-                        .running("batch", "fra");
+                        .withWorkload("batch", "fra");
         PlacementRequest request =
                 aDeployment("web")
                         .withReplicas(3)
                         .requesting("1", "1Gi")
                         .placedOn("fra", 3)
-                        .under(aPolicy("p").dividing(Division.Even).without("batch", "cluster"));
+                        .requestWith(aPolicy("p").dividing(Division.Even).withAntiAffinity("batch", "cluster"));
 
         Plan plan = decide(fleet, request);
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
-        assertThat(plan.cramped()).isTrue();
+        assertThat(plan.capacityLimited()).isTrue();
         assertThat(verdict(plan, "fra").reason())
                 .isEqualTo(
                         "keeps 2 of its 3, which fit nowhere else, although deployment/batch runs on fra, which violates the anti-affinity of PlacementPolicy shop/p");
     }
 
     @Test
-    void movesWhenTheGainInLatencyExceedsTheStabilityAndNotBefore() {
+    void movesOnlyIfTheLatencyGainOutweighsStability() {
         PlacementRequest request =
                 aDeployment("web")
                         .placedOn("fra", 2)
                         .withReplicas(2)
-                        .under(
+                        .requestWith(
                                 aPolicy("p")
                                         .dividing(Division.Pack)
-                                        .atMost(1)
+                                        .withMaxClusters(1)
                                         .withClientsAt("dub", 1));
         FleetFixture fleet =
                 aFleet(
                                 aCluster("dub").withTaint("full", "", Taint.Effect.NoSchedule),
                                 aCluster("fra"),
                                 aCluster("lon"))
-                        .rtt("dub", "fra", 20)
-                        .rtt("dub", "lon", 10);
+                        .withRtt("dub", "fra", 20)
+                        .withRtt("dub", "lon", 10);
 
         assertThat(shares(decide(fleet, request))).isEqualTo(Map.of("fra", 2));
-        fleet.rtt("dub", "fra", 90);
+        fleet.withRtt("dub", "fra", 90);
         assertThat(shares(decide(fleet, request))).isEqualTo(Map.of("lon", 2));
     }
 
     @Test
-    void keepsReplicasOnAClusterThatDoesNotAnswerUntilTheTolerationHasRunOut() {
+    void keepsReplicasOnAnUnreadyClusterUntilTheTolerationExpires() {
         FleetFixture fleet = aFleet(aCluster("fra").notReadySince(NOW), aCluster("lon"));
         PlacementRequest request =
                 aDeployment("web")
                         .withReplicas(2)
                         .placedOn("fra", 2)
-                        .under(aPolicy("p").dividing(Division.Pack));
+                        .requestWith(aPolicy("p").dividing(Division.Pack));
 
         Plan early = decide(fleet, request, NOW.plusSeconds(299));
         assertThat(shares(early)).isEqualTo(Map.of("fra", 2));
@@ -91,7 +91,7 @@ final class RunningWorkloadTest {
     }
 
     @Test
-    void putsNothingNewOnAClusterThatDoesNotAnswer() {
+    void addsNoReplicasToAnUnreadyCluster() {
         Plan plan =
                 decide(
                         aFleet(aCluster("fra").notReadySince(NOW), aCluster("lon").withCores(1)),
@@ -99,7 +99,7 @@ final class RunningWorkloadTest {
                                 .withReplicas(4)
                                 .requesting("1", "1Gi")
                                 .placedOn("fra", 2)
-                                .under(aPolicy("p").dividing(Division.Even)));
+                                .requestWith(aPolicy("p").dividing(Division.Even)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(plan.unplaced()).isOne();
@@ -117,7 +117,7 @@ final class RunningWorkloadTest {
                                 .withReplicas(3)
                                 .requesting("1", "1Gi")
                                 .placedOn("fra", 3)
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(verdict(plan, "fra").reason())
@@ -126,21 +126,21 @@ final class RunningWorkloadTest {
     }
 
     @Test
-    void countsReplicasAsUnplacedWhereNobodyAnswersAndNothingElseFits() {
+    void countsReplicasLeftOnALostClusterAsUnplaced() {
         Plan plan =
                 decide(
-                        aFleet(aCluster("fra").notReadySince(SINCE)),
+                        aFleet(aCluster("fra").notReadySince(TRANSITION_TIME)),
                         aDeployment("web")
                                 .withReplicas(3)
                                 .placedOn("fra", 3)
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 3));
         assertThat(plan.unplaced()).isEqualTo(3);
     }
 
     @Test
-    void runsAWriterWhereItsPrimaryIsAndNowhereElse() {
+    void runsAWriterOnlyAtItsPrimaryVolume() {
         FleetFixture fleet =
                 aFleet(
                         aCluster("fra").withStorageClass("fast", "gp3"),
@@ -150,10 +150,10 @@ final class RunningWorkloadTest {
                         .mounting("data-orders-0", "fast", "10Gi")
                         .placedOn("fra", 1)
                         .withPrimaryOn("lon")
-                        .under(aPolicy("p").dividing(Division.Pack));
+                        .requestWith(aPolicy("p").dividing(Division.Pack));
 
         assertThat(shares(decide(fleet, moved))).isEqualTo(Map.of("lon", 1));
-        fleet.cluster("lon").notReadySince(SINCE);
+        fleet.cluster("lon").notReadySince(TRANSITION_TIME);
         Plan plan = decide(fleet, moved);
         assertThat(plan.clusters()).isEmpty();
         assertThat(verdict(plan, "fra").refusedBy()).isEqualTo("primary");
@@ -167,13 +167,13 @@ final class RunningWorkloadTest {
                         aDeployment("web")
                                 .withReplicas(0)
                                 .placedOn("lon", 3)
-                                .under(aPolicy("p").dividing(Division.Even)));
+                                .requestWith(aPolicy("p").dividing(Division.Even)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("lon", 0));
     }
 
     @Test
-    void keepsWhatRunsThoughNoNodeHasWhatItAsksForAnyMore() {
+    void keepsRunningReplicasWhenNoNodeOffersTheirResource() {
         ResourceVector pod =
                 ResourceVector.parse(Map.of("cpu", "1", "pods", "1", "example.com/gpu", "1"));
         Plan plan =
@@ -182,23 +182,23 @@ final class RunningWorkloadTest {
                         aDeployment("web")
                                 .requesting(pod)
                                 .placedOn("fra", 1)
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 1));
     }
 
     @Test
-    void countsWhatTheWorkloadItselfUsesAsFreeForIt() {
+    void countsTheWorkloadsOwnUsageAsAvailable() {
         ResourceVector pod = ResourceVector.parse(Map.of("cpu", "4", "memory", "1Gi", "pods", "1"));
         Plan plan =
                 decide(
-                        aFleet(aCluster("fra").withFree(1, 16, 0)),
+                        aFleet(aCluster("fra").withFreeCpu(1, 16, 0)),
                         aDeployment("web")
                                 .withReplicas(4)
                                 .requesting("4", "1Gi")
                                 .placedOn("fra", 4)
-                                .using("fra", pod.times(4))
-                                .under(aPolicy("p")));
+                                .withObservedUsage("fra", pod.times(4))
+                                .requestWith(aPolicy("p")));
 
         assertThat(verdict(plan, "fra").fits()).isEqualTo(4);
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 4));
@@ -209,13 +209,13 @@ final class RunningWorkloadTest {
     void leavesAnUnreachableClusterOnlyIfItHasStoppedServing(String serving, String cluster) {
         FleetFixture fleet =
                 aFleet(
-                        aCluster("fra").notReadySince(SINCE).serving(serving, SINCE),
+                        aCluster("fra").notReadySince(TRANSITION_TIME).withServingCondition(serving, TRANSITION_TIME),
                         aCluster("lon"));
         PlacementRequest request =
                 aDeployment("web")
                         .withReplicas(2)
                         .placedOn("fra", 2)
-                        .under(aPolicy("p").dividing(Division.Pack));
+                        .requestWith(aPolicy("p").dividing(Division.Pack));
         assertThat(shares(decide(fleet, request))).isEqualTo(Map.of(cluster, 2));
     }
 }

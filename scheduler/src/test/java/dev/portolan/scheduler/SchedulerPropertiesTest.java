@@ -7,8 +7,8 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.simulation.Seeds;
 import dev.portolan.scheduler.filter.TaintFilter;
-import dev.portolan.scheduler.fleet.Scene;
-import dev.portolan.scheduler.score.Score;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.score.ClusterScorer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +26,11 @@ import java.util.Map;
  * <p>A failure reports its seed. {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N} runs seeds 1 to N, and {@code -Dportolan.first=M} resumes at M.
  */
 final class SchedulerPropertiesTest {
-    private static final Duration TIME = Duration.ofSeconds(12);
-    private static final int AT_LEAST = 500;
-    private static final int SEEDS_TO_NOTICE = 500;
+    private static final Duration TIME_BUDGET = Duration.ofSeconds(12);
+    private static final int MIN_SEEDS = 500;
+    private static final int SEEDS_PER_BUG = 500;
 
-    private record Restless() implements Score {
+    private record AlwaysMoveScorer() implements ClusterScorer {
         @Override
         public String name() {
             return "restless";
@@ -42,12 +42,12 @@ final class SchedulerPropertiesTest {
         }
 
         @Override
-        public double[] values(Scene scene, int[] clusters) {
-            return Arrays.stream(clusters).mapToDouble(c -> scene.isAt(c) ? 0 : 100).toArray();
+        public double[] score(SchedulingContext context, int[] clusters) {
+            return Arrays.stream(clusters).mapToDouble(c -> context.isAssignedTo(c) ? 0 : 100).toArray();
         }
 
         @Override
-        public String detail(Scene scene, int cluster) {
+        public String explain(SchedulingContext context, int cluster) {
             return "";
         }
     }
@@ -55,25 +55,25 @@ final class SchedulerPropertiesTest {
     /**
  * Deliberate scheduler bugs that the invariants must detect.
  */
-    enum Sabotage {
-        FORGETS_TAINTS {
+    enum InjectedBug {
+        IGNORES_TAINTS {
             @Override
-            Profile profile() {
-                Profile good = Profile.standard();
-                return new Profile(
-                        good.filters().stream()
+            SchedulerProfile profile() {
+                SchedulerProfile standard = SchedulerProfile.standard();
+                return new SchedulerProfile(
+                        standard.filters().stream()
                                 .filter(filter -> !(filter instanceof TaintFilter))
                                 .toList(),
-                        good.scores(),
-                        good.divisions());
+                        standard.scorers(),
+                        standard.divisions());
             }
         },
         OVERFILLS {
             @Override
-            Profile profile() {
-                Profile good = Profile.standard();
-                Map<Division, dev.portolan.scheduler.divide.Division> divisions =
-                        new EnumMap<>(good.divisions());
+            SchedulerProfile profile() {
+                SchedulerProfile standard = SchedulerProfile.standard();
+                Map<Division, dev.portolan.scheduler.divide.DivisionStrategy> divisions =
+                        new EnumMap<>(standard.divisions());
                 divisions.put(
                         Division.Pack,
                         (replicas, slots) -> {
@@ -83,34 +83,34 @@ final class SchedulerPropertiesTest {
                             }
                             return shares;
                         });
-                return new Profile(good.filters(), good.scores(), divisions);
+                return new SchedulerProfile(standard.filters(), standard.scorers(), divisions);
             }
         },
-        PREFERS_WHERE_IT_IS_NOT {
+        ALWAYS_MOVES {
             @Override
-            Profile profile() {
-                Profile good = Profile.standard();
-                return new Profile(good.filters(), List.of(new Restless()), good.divisions());
+            SchedulerProfile profile() {
+                SchedulerProfile standard = SchedulerProfile.standard();
+                return new SchedulerProfile(standard.filters(), List.of(new AlwaysMoveScorer()), standard.divisions());
             }
         };
 
-        abstract Profile profile();
+        abstract SchedulerProfile profile();
     }
 
     @Test
-    void keepsItsPromisesWhateverTheFleet() {
-        Promises promises = new Promises(Scheduler.standard());
-        Seeds.of(AT_LEAST, TIME).forEach(promises::check);
+    void invariantsHoldForRandomScenarios() {
+        SchedulerInvariants invariants = new SchedulerInvariants(Scheduler.standard());
+        Seeds.of(MIN_SEEDS, TIME_BUDGET).forEach(invariants::check);
     }
 
     @ParameterizedTest
     @EnumSource
-    void noticesASchedulerThat(Sabotage sabotage) {
-        Promises promises = new Promises(new Scheduler(sabotage.profile()));
+    void invariantsDetectAnInjectedBug(InjectedBug bug) {
+        SchedulerInvariants invariants = new SchedulerInvariants(new Scheduler(bug.profile()));
         assertThatThrownBy(
                         () -> {
-                            for (long seed = 1; seed <= SEEDS_TO_NOTICE; seed++) {
-                                promises.check(seed);
+                            for (long seed = 1; seed <= SEEDS_PER_BUG; seed++) {
+                                invariants.check(seed);
                             }
                         })
                 .isInstanceOf(AssertionError.class)

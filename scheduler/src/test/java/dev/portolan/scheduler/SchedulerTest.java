@@ -1,23 +1,23 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
-import static dev.portolan.scheduler.Decisions.decide;
-import static dev.portolan.scheduler.Decisions.shares;
-import static dev.portolan.scheduler.Decisions.verdict;
+import static dev.portolan.scheduler.SchedulerFixture.decide;
+import static dev.portolan.scheduler.SchedulerFixture.shares;
+import static dev.portolan.scheduler.SchedulerFixture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ final class SchedulerTest {
                                 aCluster("dub"),
                                 aCluster("fra").withTaint("gpu", "", Taint.Effect.NoSchedule),
                                 aCluster("lon")),
-                        aDeployment("web").withReplicas(2).under(aPolicy("all")));
+                        aDeployment("web").withReplicas(2).requestWith(aPolicy("all")));
 
         assertThat(shares(plan)).isEqualTo(Map.of("dub", 2, "lon", 2));
         assertThat(verdict(plan, "fra").refusedBy()).isEqualTo("taint");
@@ -50,26 +50,26 @@ final class SchedulerTest {
     }
 
     @Test
-    void packsTwelveOverTenAndEightAsTenAndTwo() {
+    void packFillsOneClusterBeforeTheNext() {
         Plan plan =
                 decide(
                         aFleet(aCluster("big").withCores(10), aCluster("small").withCores(8)),
                         aDeployment("web")
                                 .withReplicas(12)
                                 .requesting("1", "1Gi")
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("big", 10, "small", 2));
     }
 
     @Test
-    void tellsInShortOfTheClustersWithTheMostReplicasAndOfTheNextBest() {
-        List<ClusterFixture> clusters =
+    void summaryListsChosenClustersAndRunnersUp() {
+        List<MemberClusterFixture> clusters =
                 new ArrayList<>(
                         List.of(aCluster("tiny").withCores(1), aCluster("big").withCores(8)));
         clusters.add(aCluster("gone").withTaint("gpu", "", Taint.Effect.NoSchedule));
         for (int i = 1; i <= 5; i++) {
-            clusters.add(aCluster("spare" + i).withCores(3).at(60 - 10 * i, "big"));
+            clusters.add(aCluster("spare" + i).withCores(3).withLatency(60 - 10 * i, "big"));
         }
         Plan plan =
                 decide(
@@ -77,28 +77,28 @@ final class SchedulerTest {
                         aDeployment("web")
                                 .withReplicas(8)
                                 .requesting("1", "1Gi")
-                                .under(
+                                .requestWith(
                                         aPolicy("p")
                                                 .dividing(Division.Pack)
                                                 .withClientsAt("big", 1)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("big", 8));
         assertThat(plan.verdicts()).hasSize(8);
-        assertThat(plan.foremost())
+        assertThat(plan.topVerdicts())
                 .extracting(verdict -> verdict.cluster().value())
                 .containsExactly("big", "spare5", "spare4", "spare3");
         assertThat(plan.refusals()).isEqualTo(Map.of("taint", 1));
     }
 
     @Test
-    void placesWhatFitsAndSaysHowManyDoNot() {
+    void placesPartiallyAndReportsUnplacedReplicas() {
         Plan plan =
                 decide(
                         aFleet(aCluster("fra").withCores(3), aCluster("lon").withCores(2)),
                         aDeployment("web")
                                 .withReplicas(9)
                                 .requesting("1", "1Gi")
-                                .under(aPolicy("p").dividing(Division.Even)));
+                                .requestWith(aPolicy("p").dividing(Division.Even)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 3, "lon", 2));
         assertThat(plan.unplaced()).isEqualTo(4);
@@ -107,13 +107,13 @@ final class SchedulerTest {
     }
 
     @Test
-    void saysOfEveryClusterWhyNothingFits() {
+    void explainsTheShortageOfEachCluster() {
         Plan plan =
                 decide(
-                        aFleet(aCluster("fra").withFree(4, 16, 2500), aCluster("lon").withCores(1)),
+                        aFleet(aCluster("fra").withFreeCpu(4, 16, 2500), aCluster("lon").withCores(1)),
                         aDeployment("db")
                                 .requesting("4", "1Gi")
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(plan.clusters()).isEmpty();
         assertThat(plan.unplaced()).isOne();
@@ -125,11 +125,11 @@ final class SchedulerTest {
     }
 
     @Test
-    void goesWithTheWorkloadThatItNeedsAndSaysForWhomItWaits() {
+    void waitsForARequiredWorkloadAndThenJoinsIt() {
         PlacementRequest request =
                 aDeployment("web")
                         .withReplicas(2)
-                        .under(aPolicy("p").dividing(Division.Even).with("db", "cluster"));
+                        .requestWith(aPolicy("p").dividing(Division.Even).withAffinity("db", "cluster"));
 
         Plan waiting = decide(aFleet(aCluster("fra"), aCluster("lon")), request);
         assertThat(waiting.clusters()).isEmpty();
@@ -139,7 +139,7 @@ final class SchedulerTest {
                         "waits for a workload with app=db, but none is running; refused by workload-affinity: 2");
 
         Plan placed =
-                decide(aFleet(aCluster("fra"), aCluster("lon")).running("db", "lon"), request);
+                decide(aFleet(aCluster("fra"), aCluster("lon")).withWorkload("db", "lon"), request);
         assertThat(shares(placed)).isEqualTo(Map.of("lon", 2));
     }
 
@@ -148,20 +148,20 @@ final class SchedulerTest {
         Plan plan =
                 decide(
                         aFleet(aCluster("dub"), aCluster("fra"), aCluster("tyo"))
-                                .rtt("dub", "fra", 25)
-                                .rtt("dub", "tyo", 210)
-                                .rtt("fra", "tyo", 230),
+                                .withRtt("dub", "fra", 25)
+                                .withRtt("dub", "tyo", 210)
+                                .withRtt("fra", "tyo", 230),
                         aDeployment("web")
-                                .under(
+                                .requestWith(
                                         aPolicy("p")
                                                 .dividing(Division.Pack)
-                                                .atMost(1)
+                                                .withMaxClusters(1)
                                                 .withClientsAt("fra", 80)
                                                 .withClientsAt("tyo", 20)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(verdict(plan, "fra").scores())
-                .extracting(Verdict.Score::name, Verdict.Score::detail)
+                .extracting(PlacementVerdict.Score::name, PlacementVerdict.Score::detail)
                 .contains(
                         org.assertj.core.groups.Tuple.tuple(
                                 "latency-to-clients", "46.0 ms to 2 declared clients, weighted mean"));
@@ -172,13 +172,13 @@ final class SchedulerTest {
         Plan plan =
                 decide(
                         aFleet(aCluster("dub"), aCluster("fra"), aCluster("tyo"))
-                                .rtt("dub", "fra", 25)
-                                .rtt("dub", "tyo", 210)
-                                .rtt("fra", "tyo", 230)
-                                .serving("shop", "orders", "tyo", 1),
+                                .withRtt("dub", "fra", 25)
+                                .withRtt("dub", "tyo", 210)
+                                .withRtt("fra", "tyo", 230)
+                                .withService("shop", "orders", "tyo", 1),
                         aDeployment("cart")
                                 .calling("orders")
-                                .under(aPolicy("p").dividing(Division.Pack).atMost(1)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack).withMaxClusters(1)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("tyo", 1));
     }
@@ -193,24 +193,24 @@ final class SchedulerTest {
                                         "dub", Duration.ofSeconds(30), true, Duration.ofSeconds(30))
                                 .withReplicaOn(
                                         "lon", Duration.ofSeconds(5), true, Duration.ofSeconds(30))
-                                .under(aPolicy("p").dividing(Division.Pack)));
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("lon", 1));
     }
 
     @Test
-    void carriesAnObjectWithoutPodsToEveryClusterThatIsAllowed() {
+    void propagatesAnObjectWithoutPodsToEveryAllowedCluster() {
         Plan plan =
                 decide(
                         aFleet(aCluster("fra").withoutNodes(), aCluster("lon"), aCluster("tyo")),
-                        aConfigMap("settings").under(aPolicy("p").notOn("tyo")));
+                        aConfigMap("settings").requestWith(aPolicy("p").excludingClusters("tyo")));
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 0, "lon", 0));
         assertThat(plan.unplaced()).isZero();
     }
 
     @Test
-    void usesAtLeastAndAtMostSoManyClusters() {
+    void respectsMinAndMaxClusters() {
         FleetFixture fleet = aFleet(aCluster("a"), aCluster("b"), aCluster("c"), aCluster("d"));
 
         assertThat(
@@ -219,10 +219,10 @@ final class SchedulerTest {
                                         fleet,
                                         aDeployment("web")
                                                 .withReplicas(6)
-                                                .under(
+                                                .requestWith(
                                                         aPolicy("p")
                                                                 .dividing(Division.Pack)
-                                                                .atLeast(3)))))
+                                                                .withMinClusters(3)))))
                 .isEqualTo(Map.of("a", 4, "b", 1, "c", 1));
         assertThat(
                         shares(
@@ -230,25 +230,25 @@ final class SchedulerTest {
                                         fleet,
                                         aDeployment("web")
                                                 .withReplicas(6)
-                                                .under(
+                                                .requestWith(
                                                         aPolicy("p")
                                                                 .dividing(Division.Even)
-                                                                .atMost(2)))))
+                                                                .withMaxClusters(2)))))
                 .isEqualTo(Map.of("a", 3, "b", 3));
     }
 
     @Test
-    void givesNothingToClustersThatNoWeightNames() {
+    void assignsNothingToClustersWithoutAWeight() {
         Plan plan =
                 decide(
                         aFleet(aCluster("a"), aCluster("b"), aCluster("c")),
                         aDeployment("web")
                                 .withReplicas(6)
-                                .under(
+                                .requestWith(
                                         aPolicy("p")
                                                 .dividing(Division.Weighted)
-                                                .weighing(2, "a")
-                                                .weighing(1, "b")));
+                                                .withWeights(2, "a")
+                                                .withWeights(1, "b")));
 
         assertThat(shares(plan)).isEqualTo(Map.of("a", 4, "b", 2));
         assertThat(verdict(plan, "c").reason())

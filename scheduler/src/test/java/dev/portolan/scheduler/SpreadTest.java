@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.SINCE;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
@@ -31,8 +31,8 @@ final class SpreadTest {
     /**
  * Returns a cluster with capacity for the given number of one-core pods.
  */
-    private static ClusterFixture holding(int pods, String name, String region, String... zones) {
-        return aCluster(name).withCores(pods).in("cloud", region, zones);
+    private static MemberClusterFixture clusterFitting(int pods, String name, String region, String... zones) {
+        return aCluster(name).withCores(pods).inRegion("cloud", region, zones);
     }
 
     private static WorkloadFixture web(int replicas) {
@@ -40,7 +40,7 @@ final class SpreadTest {
     }
 
     private Plan decide(FleetFixture fleet, WorkloadFixture workload, PolicyFixture policy) {
-        return scheduler.decide(fleet.build(), workload.under(policy), SINCE);
+        return scheduler.decide(fleet.build(), workload.requestWith(policy), TRANSITION_TIME);
     }
 
     private Map<String, Integer> shares(
@@ -54,11 +54,11 @@ final class SpreadTest {
 
     private static FleetFixture threeRegions() {
         return aFleet(
-                holding(8, "a1", "a"),
-                holding(8, "a2", "a"),
-                holding(8, "b1", "b"),
-                holding(8, "b2", "b"),
-                holding(8, "c1", "c"));
+                clusterFitting(8, "a1", "a"),
+                clusterFitting(8, "a2", "a"),
+                clusterFitting(8, "b1", "b"),
+                clusterFitting(8, "b2", "b"),
+                clusterFitting(8, "c1", "c"));
     }
 
     @Test
@@ -69,33 +69,33 @@ final class SpreadTest {
                                 web(12),
                                 aPolicy("p")
                                         .dividing(Division.Even)
-                                        .spreading("region", 3, 0, 1)
-                                        .spreading("cluster", 0, 1, 0)))
+                                        .withSpread("region", 3, 0, 1)
+                                        .withSpread("cluster", 0, 1, 0)))
                 .isEqualTo(Map.of("a1", 4, "b1", 4, "c1", 4));
         assertThat(
                         shares(
                                 threeRegions(),
                                 web(12),
-                                aPolicy("p").dividing(Division.Even).spreading("region", 0, 2, 0)))
+                                aPolicy("p").dividing(Division.Even).withSpread("region", 0, 2, 0)))
                 .isEqualTo(Map.of("a1", 3, "a2", 3, "b1", 3, "b2", 3));
     }
 
     @Test
-    void choosesRegionsThatTogetherHoldTheReplicasUnderTheRulesWithin() {
+    void choosesRegionsThatFitTheReplicasUnderTheInnerRules() {
         FleetFixture fleet =
                 aFleet(
-                        holding(3, "a1", "a"),
-                        holding(3, "a2", "a"),
-                        holding(4, "b1", "b"),
-                        holding(9, "c1", "c"));
+                        clusterFitting(3, "a1", "a"),
+                        clusterFitting(3, "a2", "a"),
+                        clusterFitting(4, "b1", "b"),
+                        clusterFitting(9, "c1", "c"));
         assertThat(
                         shares(
                                 fleet,
                                 web(12),
                                 aPolicy("p")
                                         .dividing(Division.Pack)
-                                        .spreading("region", 0, 2, 0)
-                                        .spreading("cluster", 0, 1, 0)))
+                                        .withSpread("region", 0, 2, 0)
+                                        .withSpread("cluster", 0, 1, 0)))
                 .as(
                         "one cluster of a region holds 3, 4 or 9: the best two that hold 12 are a"
                                 + " and c")
@@ -106,17 +106,17 @@ final class SpreadTest {
     void countsClustersThatShareAZoneAsOneGroup() {
         FleetFixture fleet =
                 aFleet(
-                        holding(8, "a", "r", "z1", "z2"),
-                        holding(8, "b", "r", "z2"),
-                        holding(8, "c", "r", "z3"));
+                        clusterFitting(8, "a", "r", "z1", "z2"),
+                        clusterFitting(8, "b", "r", "z2"),
+                        clusterFitting(8, "c", "r", "z3"));
         assertThat(
                         shares(
                                 fleet,
                                 web(8),
                                 aPolicy("p")
                                         .dividing(Division.Even)
-                                        .spreading("zone", 2, 0, 1)
-                                        .spreading("cluster", 0, 1, 0)))
+                                        .withSpread("zone", 2, 0, 1)
+                                        .withSpread("cluster", 0, 1, 0)))
                 .isEqualTo(Map.of("a", 4, "c", 4));
     }
 
@@ -124,24 +124,24 @@ final class SpreadTest {
     void spreadsOverAnyLabel() {
         FleetFixture fleet =
                 aFleet(
-                        holding(8, "a", "r").withLabel("rack", "1"),
-                        holding(8, "b", "r").withLabel("rack", "1"),
-                        holding(8, "c", "r").withLabel("rack", "2"));
+                        clusterFitting(8, "a", "r").withLabel("rack", "1"),
+                        clusterFitting(8, "b", "r").withLabel("rack", "1"),
+                        clusterFitting(8, "c", "r").withLabel("rack", "2"));
         assertThat(
                         shares(
                                 fleet,
                                 web(4),
-                                aPolicy("p").dividing(Division.Pack).spreading("rack", 2, 0, 1)))
+                                aPolicy("p").dividing(Division.Pack).withSpread("rack", 2, 0, 1)))
                 .isEqualTo(Map.of("a", 2, "c", 2));
     }
 
     @Test
-    void placesWhatFitsThoughARuleThenDoesNotHold() {
+    void placesAllReplicasEvenIfThatViolatesASpreadRule() {
         Plan plan =
                 decide(
-                        aFleet(holding(2, "a", "a"), holding(9, "b", "b")),
+                        aFleet(clusterFitting(2, "a", "a"), clusterFitting(9, "b", "b")),
                         web(10),
-                        aPolicy("p").dividing(Division.Even).spreading("region", 3, 0, 1));
+                        aPolicy("p").dividing(Division.Even).withSpread("region", 3, 0, 1));
         assertThat(plan.unplaced()).isZero();
         assertThat(plan.reason()).contains("a 2, b 8");
     }
@@ -150,15 +150,15 @@ final class SpreadTest {
     void fillsTheFirstGroupBeforeTheNextAndEmptiesTheLastOneFirst() {
         FleetFixture fleet =
                 aFleet(
-                        holding(4, "cellar", "home"),
-                        holding(4, "attic", "home"),
-                        holding(50, "cloud", "away"),
-                        holding(50, "other", "away"));
+                        clusterFitting(4, "cellar", "home"),
+                        clusterFitting(4, "attic", "home"),
+                        clusterFitting(50, "cloud", "away"),
+                        clusterFitting(50, "other", "away"));
         PolicyFixture policy =
                 aPolicy("p")
                         .dividing(Division.Even)
-                        .filling("on-premises", "cellar", "attic")
-                        .filling("cloud", "cloud");
+                        .withClusterGroup("on-premises", "cellar", "attic")
+                        .withClusterGroup("cloud", "cloud");
 
         assertThat(shares(fleet, web(6), policy)).isEqualTo(Map.of("attic", 3, "cellar", 3));
         assertThat(shares(fleet, web(11), policy))
@@ -180,83 +180,83 @@ final class SpreadTest {
                         shares(
                                 fleet,
                                 aDeployment("web").requesting("2", "1Gi"),
-                                aPolicy("p").filling("first", "a").filling("second", "b", "c")))
+                                aPolicy("p").withClusterGroup("first", "a").withClusterGroup("second", "b", "c")))
                 .isEqualTo(Map.of("b", 1, "c", 1));
     }
 
     @Test
-    void givesEveryClusterAtLeastAndAtMostWhatTheLimitsSay() {
+    void respectsPerClusterMinimumsAndMaximums() {
         FleetFixture fleet =
-                aFleet(holding(20, "a", "a"), holding(20, "b", "b"), holding(20, "c", "c"));
+                aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"), clusterFitting(20, "c", "c"));
         assertThat(
                         shares(
                                 fleet,
                                 web(12),
                                 aPolicy("p")
                                         .dividing(Division.Pack)
-                                        .limiting(2, 0, "c")
-                                        .limiting(1, 7)))
+                                        .withReplicaLimits(2, 0, "c")
+                                        .withReplicaLimits(1, 7)))
                 .as("packed into c, except for the other clusters' minimums")
                 .isEqualTo(Map.of("a", 1, "b", 1, "c", 10));
-        assertThat(shares(fleet, web(12), aPolicy("p").dividing(Division.Even).limiting(0, 2, "a")))
+        assertThat(shares(fleet, web(12), aPolicy("p").dividing(Division.Even).withReplicaLimits(0, 2, "a")))
                 .isEqualTo(Map.of("a", 2, "b", 5, "c", 5));
-        assertThat(shares(fleet, web(2), aPolicy("p").dividing(Division.Even).limiting(2, 0)))
+        assertThat(shares(fleet, web(2), aPolicy("p").dividing(Division.Even).withReplicaLimits(2, 0)))
                 .as("with too few replicas, the best cluster gets its minimum first")
                 .isEqualTo(Map.of("a", 2));
     }
 
     @Test
-    void choosesTheRegionWhereMostOfTheReplicasAreWellOff() {
+    void choosesTheRegionWithTheBestMeanScorePerReplica() {
         FleetFixture fleet =
                 aFleet(
-                                holding(1, "a1", "a"),
-                                holding(9, "a2", "a"),
-                                holding(5, "b1", "b"),
-                                holding(5, "b2", "b"),
+                                clusterFitting(1, "a1", "a"),
+                                clusterFitting(9, "a2", "a"),
+                                clusterFitting(5, "b1", "b"),
+                                clusterFitting(5, "b2", "b"),
                                 aCluster("users").withoutNodes())
-                        .rtt("users", "a1", 1)
-                        .rtt("users", "a2", 200)
-                        .rtt("users", "b1", 20)
-                        .rtt("users", "b2", 20);
+                        .withRtt("users", "a1", 1)
+                        .withRtt("users", "a2", 200)
+                        .withRtt("users", "b1", 20)
+                        .withRtt("users", "b2", 20);
         assertThat(
                         shares(
                                 fleet,
                                 web(8),
                                 aPolicy("p")
                                         .dividing(Division.Even)
-                                        .spreading("region", 0, 1, 0)
+                                        .withSpread("region", 0, 1, 0)
                                         .withClientsAt("users", 1)))
                 .as("region a has the nearest cluster, but that fits only one replica")
                 .isEqualTo(Map.of("b1", 4, "b2", 4));
     }
 
     @Test
-    void packsIntoTheBestGroupsWhenThereHaveToBeSeveral() {
+    void packsIntoTheBestGroupsWhenSeveralAreRequired() {
         FleetFixture fleet =
                 aFleet(
-                                holding(1, "a", "a"),
-                                holding(4, "b", "b"),
-                                holding(5, "c", "c"),
+                                clusterFitting(1, "a", "a"),
+                                clusterFitting(4, "b", "b"),
+                                clusterFitting(5, "c", "c"),
                                 aCluster("users").withoutNodes())
-                        .rtt("users", "a", 1)
-                        .rtt("users", "b", 10)
-                        .rtt("users", "c", 200);
+                        .withRtt("users", "a", 1)
+                        .withRtt("users", "b", 10)
+                        .withRtt("users", "c", 200);
         assertThat(
                         shares(
                                 fleet,
                                 web(5),
                                 aPolicy("p")
                                         .dividing(Division.Pack)
-                                        .spreading("region", 2, 0, 0)
+                                        .withSpread("region", 2, 0, 0)
                                         .withClientsAt("users", 1)))
                 .isEqualTo(Map.of("a", 1, "b", 4));
     }
 
     @Test
     void givesAClusterWithoutWeightItsMinimumAndNoMore() {
-        FleetFixture fleet = aFleet(holding(20, "a", "a"), holding(20, "b", "b"));
+        FleetFixture fleet = aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"));
         PolicyFixture policy =
-                aPolicy("p").dividing(Division.Weighted).weighing(1, "a").limiting(2, 0, "b");
+                aPolicy("p").dividing(Division.Weighted).withWeights(1, "a").withReplicaLimits(2, 0, "b");
 
         assertThat(shares(fleet, web(12), policy)).isEqualTo(Map.of("a", 10, "b", 2));
         assertThat(
@@ -265,31 +265,31 @@ final class SpreadTest {
                                 web(12),
                                 aPolicy("p")
                                         .dividing(Division.Weighted)
-                                        .weighing(0)
-                                        .limiting(5, 0)))
+                                        .withWeights(0)
+                                        .withReplicaLimits(5, 0)))
                 .isEqualTo(Map.of("a", 5, "b", 5));
     }
 
     @Test
-    void givesTheClustersOfARegionTheirMinimumThoughItsShareWouldBeLess() {
+    void clusterMinimumsOverrideTheRegionsShare() {
         FleetFixture fleet =
-                aFleet(holding(20, "a1", "a"), holding(20, "a2", "a"), holding(20, "b", "b"));
+                aFleet(clusterFitting(20, "a1", "a"), clusterFitting(20, "a2", "a"), clusterFitting(20, "b", "b"));
         assertThat(
                         shares(
                                 fleet,
                                 web(8),
                                 aPolicy("p")
                                         .dividing(Division.Weighted)
-                                        .weighing(8, "b")
-                                        .weighing(1)
-                                        .limiting(2, 0)
-                                        .spreading("region", 0, 0, 0)))
+                                        .withWeights(8, "b")
+                                        .withWeights(1)
+                                        .withReplicaLimits(2, 0)
+                                        .withSpread("region", 0, 0, 0)))
                 .isEqualTo(Map.of("a1", 2, "a2", 2, "b", 4));
     }
 
     @Test
-    void movesNothingForABetterDivisionWhereDisruptionIsToBeAvoided() {
-        FleetFixture fleet = aFleet(holding(40, "a", "a"), holding(40, "b", "b"));
+    void avoidDisruptionKeepsAnUnevenDivision() {
+        FleetFixture fleet = aFleet(clusterFitting(40, "a", "a"), clusterFitting(40, "b", "b"));
         PolicyFixture policy = aPolicy("p").dividing(Division.Even).avoidingDisruption();
 
         assertThat(shares(fleet, web(20).placedOn("a", 15).placedOn("b", 5), policy))
@@ -307,11 +307,11 @@ final class SpreadTest {
     }
 
     @Test
-    void staysOnItsClustersThoughOthersAreBetterWhereDisruptionIsToBeAvoided() {
+    void avoidDisruptionIgnoresBetterClusters() {
         FleetFixture fleet =
-                aFleet(holding(9, "far", "a"), holding(9, "near", "b")).rtt("near", "far", 200);
+                aFleet(clusterFitting(9, "far", "a"), clusterFitting(9, "near", "b")).withRtt("near", "far", 200);
         PolicyFixture policy =
-                aPolicy("p").dividing(Division.Pack).atMost(1).withClientsAt("near", 1);
+                aPolicy("p").dividing(Division.Pack).withMaxClusters(1).withClientsAt("near", 1);
 
         assertThat(shares(fleet, web(4).placedOn("far", 4), policy)).isEqualTo(Map.of("near", 4));
         assertThat(shares(fleet, web(4).placedOn("far", 4), policy.avoidingDisruption()))
@@ -319,8 +319,8 @@ final class SpreadTest {
     }
 
     @Test
-    void placesAllOrNoneHoweverOftenItDecides() {
-        FleetFixture fleet = aFleet(holding(3, "a", "a"), holding(2, "b", "b"));
+    void allOrNothingAlsoAppliesOnRetry() {
+        FleetFixture fleet = aFleet(clusterFitting(3, "a", "a"), clusterFitting(2, "b", "b"));
         PolicyFixture policy = aPolicy("p").dividing(Division.Pack).allOrNothing();
 
         assertThat(shares(fleet, web(9), policy)).isEmpty();
@@ -332,11 +332,11 @@ final class SpreadTest {
     }
 
     @Test
-    void saysWhatKeepsAClusterOutWhileReplicasAreUnplaced() {
+    void explainsUnusedClustersWhenReplicasAreUnplaced() {
         FleetFixture fleet =
-                aFleet(holding(3, "a", "a"), holding(2, "b", "b"), holding(2, "c", "c"));
+                aFleet(clusterFitting(3, "a", "a"), clusterFitting(2, "b", "b"), clusterFitting(2, "c", "c"));
 
-        assertThat(reason("b", fleet, web(5), aPolicy("p").dividing(Division.Even).atMost(1)))
+        assertThat(reason("b", fleet, web(5), aPolicy("p").dividing(Division.Even).withMaxClusters(1)))
                 .startsWith(
                         "PlacementPolicy shop/p limits the number of clusters or groups, and others have more capacity; 2 fit");
         assertThat(reason("b", fleet, web(9), aPolicy("p").dividing(Division.Even).allOrNothing()))
@@ -346,7 +346,7 @@ final class SpreadTest {
                                 "c",
                                 fleet,
                                 web(9),
-                                aPolicy("p").dividing(Division.Even).filling("x", "a")))
+                                aPolicy("p").dividing(Division.Even).withClusterGroup("x", "a")))
                 .startsWith("in none of the clusterGroups of PlacementPolicy shop/p; 2 fit");
     }
 
@@ -360,8 +360,8 @@ final class SpreadTest {
     }
 
     @Test
-    void placesAllOrNothingWhereThatIsAskedForAndNeverTakesAwayWhatRuns() {
-        FleetFixture fleet = aFleet(holding(3, "a", "a"));
+    void allOrNothingNeverRemovesRunningReplicas() {
+        FleetFixture fleet = aFleet(clusterFitting(3, "a", "a"));
         PolicyFixture policy = aPolicy("p").dividing(Division.Pack).allOrNothing();
 
         Plan plan = decide(fleet, web(5), policy);
@@ -375,11 +375,11 @@ final class SpreadTest {
 
     @Test
     void refusesRulesThatContradictEachOther() {
-        assertThatThrownBy(() -> aPolicy("p").spreading("region", 3, 2, 0))
+        assertThatThrownBy(() -> aPolicy("p").withSpread("region", 3, 2, 0))
                 .hasMessage("spread by region: minGroups 3 and maxGroups 2 contradict each other");
-        assertThatThrownBy(() -> aPolicy("p").spreading("region", 1, 0, 0).atMost(2).build())
+        assertThatThrownBy(() -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
                 .hasMessageStartingWith("spread takes the place of replicas.minClusters");
-        assertThatThrownBy(() -> aPolicy("p").limiting(3, 2))
+        assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
                 .hasMessage("a cluster's limits min 3 and max 2 make no sense");
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
@@ -42,7 +42,7 @@ class VolumeAffinityTest {
     private final WorkloadFixture db = aStatefulSet("db").mounting("data", "fast", "1Gi");
 
     @Test
-    void aDeselectedDuplicateIsNotReplacedBesideASurvivor() {
+    void deselectedCopyIsNotReplacedWhileAnotherSurvives() {
         assertThat(
                         shares(
                                 db.placedOn("ams", 1).placedOn("fra", 1),
@@ -52,24 +52,24 @@ class VolumeAffinityTest {
 
     @Test
     void staysOnALostClusterAndSaysWhy() {
-        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
-        Plan plan = Decisions.decide(fleet, db.placedOn("fra", 1).under(even));
-        assertThat(Decisions.shares(plan)).isEqualTo(Map.of("fra", 1));
+        fleet.cluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME);
+        Plan plan = SchedulerFixture.decide(fleet, db.placedOn("fra", 1).requestWith(even));
+        assertThat(SchedulerFixture.shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(plan.unplaced()).isOne();
-        assertThat(Decisions.verdict(plan, "lon").toString()).contains("its volumes are on [fra]");
+        assertThat(SchedulerFixture.verdict(plan, "lon").toString()).contains("its volumes are on [fra]");
     }
 
     @Test
     void startsWhereItsClaimIs() {
-        assertThat(Decisions.shares(withClaimsOn(even, "lon"))).isEqualTo(Map.of("lon", 3));
-        assertThat(Decisions.shares(withClaimsOn(even.withoutVolumeAffinity(), "lon"))).hasSize(3);
+        assertThat(SchedulerFixture.shares(withClaimsOn(even, "lon"))).isEqualTo(Map.of("lon", 3));
+        assertThat(SchedulerFixture.shares(withClaimsOn(even.withoutVolumeAffinity(), "lon"))).hasSize(3);
     }
 
     @Test
     void waitsIfTheClusterOfASharedClaimIsNotSelected() {
         Plan plan = withClaimsOn(aPolicy("all").onClusters("fra"), "lon");
         assertThat(plan.clusters()).isEmpty();
-        assertThat(Decisions.verdict(plan, "fra").reason()).contains("[lon] (claim of-lon)");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("[lon] (claim of-lon)");
     }
 
     @Test
@@ -79,14 +79,14 @@ class VolumeAffinityTest {
 
     @Test
     void movesIfThePolicyAllowsIt() {
-        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+        fleet.cluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME);
         assertThat(shares(db.placedOn("fra", 1), even.withoutVolumeAffinity()))
                 .isEqualTo(Map.of("ams", 1));
     }
 
     @Test
-    void aLostReplicaDoesNotRestartBesideASurvivor() {
-        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+    void lostReplicaDoesNotRestartOnASurvivingCluster() {
+        fleet.cluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME);
         assertThat(shares(db.withReplicas(2).placedOn("fra", 1).placedOn("lon", 1), even))
                 .isEqualTo(Map.of("fra", 1, "lon", 1));
     }
@@ -98,7 +98,7 @@ class VolumeAffinityTest {
 
     @Test
     void aPendingReplicaStays() {
-        assertThat(shares(db.placedOn("fra", 1).pending("fra", 1, ClusterFixture.SINCE), even))
+        assertThat(shares(db.placedOn("fra", 1).withPendingPods("fra", 1, MemberClusterFixture.TRANSITION_TIME), even))
                 .isEqualTo(Map.of("fra", 1));
     }
 
@@ -136,8 +136,8 @@ class VolumeAffinityTest {
     void aDuplicateIsAddedButNeverReplaced() {
         assertThat(shares(db.placedOn("fra", 1), aPolicy("all")))
                 .isEqualTo(Map.of("ams", 1, "fra", 1, "lon", 1));
-        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
-        assertThat(shares(db, aPolicy("all").atMost(1))).isEqualTo(Map.of("fra", 1));
+        fleet.cluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME);
+        assertThat(shares(db, aPolicy("all").withMaxClusters(1))).isEqualTo(Map.of("fra", 1));
         assertThat(shares(db, aPolicy("all").onClusters("lon"))).isEqualTo(Map.of("fra", 1));
     }
 
@@ -145,11 +145,11 @@ class VolumeAffinityTest {
     void aRecreatedStatefulSetResumesAtItsClaimsAndWaitsForALostCluster() {
         var claims = new ClaimLocations(Map.of(), Map.of(FRA, 1, LON, 2), Set.of());
         db.withReplicas(3);
-        assertThat(Decisions.shares(decide(db, even, claims)))
+        assertThat(SchedulerFixture.shares(decide(db, even, claims)))
                 .isEqualTo(Map.of("fra", 1, "lon", 2));
-        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
-        assertThat(Decisions.shares(decide(db, even, claims))).isEqualTo(Map.of("lon", 2));
-        assertThat(Decisions.shares(decide(db.placedOn("lon", 2), even, claims)))
+        fleet.cluster("fra").notReadySince(MemberClusterFixture.TRANSITION_TIME);
+        assertThat(SchedulerFixture.shares(decide(db, even, claims))).isEqualTo(Map.of("lon", 2));
+        assertThat(SchedulerFixture.shares(decide(db.placedOn("lon", 2), even, claims)))
                 .isEqualTo(Map.of("lon", 2));
     }
 
@@ -158,23 +158,23 @@ class VolumeAffinityTest {
         WorkloadFixture archive =
                 aDeployment("archive").sharingClaim("pages").mounting("pages", "fast", "1Pi");
         assertThat(decide(archive, even, ClaimLocations.NONE).clusters()).isEmpty();
-        assertThat(Decisions.shares(decide(archive, even, PAGES_ON_LON))).containsOnlyKeys("lon");
+        assertThat(SchedulerFixture.shares(decide(archive, even, PAGES_ON_LON))).containsOnlyKeys("lon");
     }
 
     @Test
     void aPlacedWorkloadFollowsAnAddedClaim() {
         WorkloadFixture web =
                 aDeployment("web").withReplicas(2).sharingClaim("pages").placedOn("fra", 1);
-        assertThat(Decisions.shares(decide(web, even, PAGES_ON_LON))).isEqualTo(Map.of("lon", 2));
-        assertThat(Decisions.shares(decide(web.placedOn("lon", 1), even, PAGES_ON_LON)))
+        assertThat(SchedulerFixture.shares(decide(web, even, PAGES_ON_LON))).isEqualTo(Map.of("lon", 2));
+        assertThat(SchedulerFixture.shares(decide(web.placedOn("lon", 1), even, PAGES_ON_LON)))
                 .isEqualTo(Map.of("lon", 2));
     }
 
     @Test
-    void waitsIfAnAddedClaimIsApartFromItsOwnVolumes() {
+    void waitsIfAnAddedClaimIsInAnotherClusterThanItsVolumes() {
         Plan plan = decide(db.sharingClaim("pages").placedOn("fra", 1), even, PAGES_ON_LON);
         assertThat(plan.clusters()).isEmpty();
-        assertThat(Decisions.verdict(plan, "fra").reason())
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason())
                 .contains("its volumes are on [fra] and [lon] (claim pages)");
     }
 
@@ -182,11 +182,11 @@ class VolumeAffinityTest {
     void waitsIfAClusterHasTooManyClaimsToList() {
         Plan plan = decide(db, even, new ClaimLocations(Map.of(), Map.of(), Set.of(LON)));
         assertThat(plan.clusters()).isEmpty();
-        assertThat(Decisions.verdict(plan, "fra").reason()).contains("may be on [lon]");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("may be on [lon]");
     }
 
     private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {
-        return Decisions.shares(Decisions.decide(fleet, workload.under(policy)));
+        return SchedulerFixture.shares(SchedulerFixture.decide(fleet, workload.requestWith(policy)));
     }
 
     private Plan withClaimsOn(PolicyFixture policy, String... clusters) {
@@ -201,13 +201,13 @@ class VolumeAffinityTest {
     }
 
     private Plan decide(WorkloadFixture workload, PolicyFixture policy, ClaimLocations claims) {
-        PlacementRequest alone = workload.under(policy);
-        return Decisions.decide(
+        PlacementRequest withoutClaims = workload.requestWith(policy);
+        return SchedulerFixture.decide(
                 fleet,
                 new PlacementRequest(
-                        alone.workload(),
-                        alone.policy(),
-                        alone.current(),
+                        withoutClaims.workload(),
+                        withoutClaims.policy(),
+                        withoutClaims.current(),
                         List.of(),
                         List.of(),
                         List.of(),

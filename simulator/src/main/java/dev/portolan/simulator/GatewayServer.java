@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * The gateway of a simulated member cluster: an HTTP server that answers other members' probes at {@code /healthz}.
  */
 final class GatewayServer implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final HttpServer server;
 
@@ -26,16 +26,16 @@ final class GatewayServer implements AutoCloseable {
         HttpServer server =
                 vertx.createHttpServer()
                         .requestHandler(request -> {
-                            boolean health = "/healthz".equals(request.path());
+                            boolean isHealthCheck = "/healthz".equals(request.path());
                             request.response()
-                                    .setStatusCode(health ? 200 : 404)
-                                    .end(health ? "ok" : "not found");
+                                    .setStatusCode(isHealthCheck ? 200 : 404)
+                                    .end(isHealthCheck ? "ok" : "not found");
                         });
         return new GatewayServer(
                 server.listen(0, address)
                         .toCompletionStage()
                         .toCompletableFuture()
-                        .orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS)
+                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join());
     }
 
@@ -51,7 +51,7 @@ final class GatewayServer implements AutoCloseable {
         server.close()
                 .toCompletionStage()
                 .toCompletableFuture()
-                .orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

@@ -1,26 +1,26 @@
 package dev.portolan.simulator;
 
-import dev.portolan.api.ApiOptions;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.simulator.cluster.ControllerLoop;
-import dev.portolan.simulator.cluster.MemberObjects;
-import dev.portolan.simulator.cluster.MemberPlan;
+import dev.portolan.simulator.cluster.BootstrapObjects;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.cluster.PodTimings;
-import dev.portolan.simulator.cluster.RunState;
+import dev.portolan.simulator.cluster.PauseLock;
 import dev.portolan.simulator.cluster.VolumePaths;
-import dev.portolan.simulator.journal.Journals;
-import dev.portolan.simulator.network.Location;
+import dev.portolan.simulator.journal.PodJournals;
+import dev.portolan.simulator.network.CloudRegion;
 import dev.portolan.simulator.network.SimulatedNetwork;
 
 import io.vertx.core.Vertx;
@@ -47,100 +47,100 @@ public final class SimulatedCluster implements AutoCloseable {
     private static final int API_PORT = 6443;
     private static final int GATEWAY_PORT = 8080;
     private static final int TOKEN_BYTES = 24;
-    private static final Logger log = LoggerFactory.getLogger(SimulatedCluster.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
 
-    private enum Life {
+    private enum Lifecycle {
         RUNNING,
         PAUSED,
         KILLED
     }
 
-    private final MemberPlan plan;
+    private final SimulatedMemberSpec spec;
     private final boolean fixedPorts;
     private final String address;
     private final SimulatedNetwork network;
     private final InstantSource clock;
-    private final MemoryStore store = new MemoryStore();
+    private final InMemoryStore store = new InMemoryStore();
     private final VolumePaths paths;
-    private final CertificateAuthority authority;
+    private final CertificateAuthority certificateAuthority;
     private final String adminToken;
-    private final RunState runState = new RunState();
+    private final PauseLock pauseLock = new PauseLock();
     private final ControllerLoop controllers;
-    private final Journals journals;
-    private final MemberDriver driver;
+    private final PodJournals journals;
+    private final SimulatedClusterDriver driver;
     private final ApiServer apiServer;
     private final GatewayServer gatewayServer;
     private final InetSocketAddress apiAddress;
     private final InetSocketAddress gatewayAddress;
     private final Map<Integer, InetSocketAddress> exposed = new HashMap<>(); // guarded by itself
     private final List<MemberProgram> programs = new CopyOnWriteArrayList<>();
-    private Life life = Life.RUNNING; // guarded by this
+    private Lifecycle lifecycle = Lifecycle.RUNNING; // guarded by this
 
     private SimulatedCluster(
-            MemberPlan plan,
-            FleetPlan fleet,
-            Path folder,
+            SimulatedMemberSpec spec,
+            SimulatedFleetSpec fleet,
+            Path directory,
             SimulatedNetwork network,
             Vertx vertx,
             InstantSource clock,
             RandomGenerator random) {
-        this.plan = plan;
+        this.spec = spec;
         this.fixedPorts = fleet.fixedPorts();
         this.network = network;
         this.clock = clock;
-        String prefix = fleet.prefix(plan);
+        String prefix = fleet.addressPrefix(spec);
         address = prefix + ".1";
-        paths = new VolumePaths(folder);
-        network.join(plan.name(), plan.location(), prefix);
-        authority = CertificateAuthority.inMemory(plan.name() + "-ca", clock);
-        adminToken = token(random);
+        paths = new VolumePaths(directory);
+        network.join(spec.name(), spec.location(), prefix);
+        certificateAuthority = CertificateAuthority.inMemory(spec.name() + "-ca", clock);
+        adminToken = randomToken(random);
         var options =
-                ApiOptions.of(plan.name().value(), address, 0, authority)
+                ApiServerOptions.of(spec.name().value(), address, 0, certificateAuthority)
                         .withTokens(
                                 new BearerTokens(
                                         Map.of(
                                                 adminToken,
-                                                Identity.administrator("portolan-admin"))))
+                                                UserIdentity.administrator("portolan-admin"))))
                         .withGarbageCollection();
-        MemberObjects.of(plan, options.kubernetesVersion(), clock.instant()).forEach(store::write);
-        controllers = new ControllerLoop(plan, store, paths, prefix, PodTimings.DEFAULT);
-        journals = new Journals(plan.name(), paths, runState, clock);
+        BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant()).forEach(store::write);
+        controllers = new ControllerLoop(spec, store, paths, prefix, PodTimings.DEFAULT);
+        journals = new PodJournals(spec.name(), paths, pauseLock, clock);
         apiServer = ApiServer.start(vertx, options, store, KindRegistry.member(), clock, random);
         gatewayServer = GatewayServer.start(vertx, address);
         apiAddress = expose(API_PORT, new InetSocketAddress(address, apiServer.port()));
         gatewayAddress = expose(GATEWAY_PORT, new InetSocketAddress(address, gatewayServer.port()));
-        driver = new MemberDriver(plan.name(), store, controllers, journals, runState, clock);
+        driver = new SimulatedClusterDriver(spec.name(), store, controllers, journals, pauseLock, clock);
     }
 
     /**
  * Starts a member, and returns once its API is listening.
- * @param folder the root directory of its volumes
+ * @param directory the root directory of its volumes
  * @param random the source of tokens and UIDs; must be thread-safe
  */
     static SimulatedCluster start(
-            MemberPlan plan,
-            FleetPlan fleet,
-            Path folder,
+            SimulatedMemberSpec spec,
+            SimulatedFleetSpec fleet,
+            Path directory,
             SimulatedNetwork network,
             Vertx vertx,
             InstantSource clock,
             RandomGenerator random) {
-        var cluster = new SimulatedCluster(plan, fleet, folder, network, vertx, clock, random);
+        var cluster = new SimulatedCluster(spec, fleet, directory, network, vertx, clock, random);
         cluster.driver.start();
-        log.info("event=member_started member={} api={}", plan.name(), cluster.apiUrl());
+        LOG.info("event=member_started member={} api={}", spec.name(), cluster.apiUrl());
         return cluster;
     }
 
     public ClusterName name() {
-        return plan.name();
+        return spec.name();
     }
 
-    public Location location() {
-        return plan.location();
+    public CloudRegion cloudRegion() {
+        return spec.location();
     }
 
-    public MemberPlan plan() {
-        return plan;
+    public SimulatedMemberSpec spec() {
+        return spec;
     }
 
     /**
@@ -175,7 +175,7 @@ public final class SimulatedCluster implements AutoCloseable {
  * Returns the PEM certificate of the authority that signed the API server's certificate.
  */
     public String caCertificate() {
-        return authority.certificatePem();
+        return certificateAuthority.certificatePem();
     }
 
     /**
@@ -203,22 +203,22 @@ public final class SimulatedCluster implements AutoCloseable {
     /**
  * Returns the directory of a claim's volume, which may not exist yet.
  */
-    public Path folder(Namespace namespace, String claim) {
+    public Path claimDirectory(Namespace namespace, String claim) {
         return paths.claim(namespace, claim);
     }
 
     /**
  * Installs the gate for volume writes; by default all writes are permitted. The gate stays installed across a kill, so the program that owns it must close it when it stops.
  */
-    public void gate(WriteGate gate) {
-        journals.gate(gate);
+    public void setWriteGate(WriteGate gate) {
+        journals.setWriteGate(gate);
     }
 
     /**
  * Returns the number of journal writes that the gate has denied.
  */
     public long deniedWrites() {
-        return journals.denied();
+        return journals.deniedCount();
     }
 
     /**
@@ -230,14 +230,14 @@ public final class SimulatedCluster implements AutoCloseable {
     public InetSocketAddress expose(int port, InetSocketAddress backend) {
         synchronized (exposed) {
             var listen = new InetSocketAddress(address, fixedPorts ? port : 0);
-            InetSocketAddress before = exposed.get(port);
-            if (before != null) {
-                network.withdraw(before);
-                listen = before;
+            InetSocketAddress previous = exposed.get(port);
+            if (previous != null) {
+                network.withdraw(previous);
+                listen = previous;
             }
-            InetSocketAddress at = network.expose(plan.name(), listen, backend);
-            exposed.put(port, at);
-            return at;
+            InetSocketAddress exposedAddress = network.expose(spec.name(), listen, backend);
+            exposed.put(port, exposedAddress);
+            return exposedAddress;
         }
     }
 
@@ -246,13 +246,13 @@ public final class SimulatedCluster implements AutoCloseable {
  */
     public synchronized void install(MemberProgram program) {
         programs.add(program);
-        if (life != Life.KILLED) {
+        if (lifecycle != Lifecycle.KILLED) {
             program.start(this);
         }
     }
 
     /**
-     * Calls {@code tick} every {@value MemberDriver#TICK_MILLIS} ms while the member runs; it must
+     * Calls {@code tick} every {@value SimulatedClusterDriver#TICK_MILLIS} ms while the member runs; it must
      * not block.
      */
     public void onTick(Runnable tick) {
@@ -263,55 +263,55 @@ public final class SimulatedCluster implements AutoCloseable {
  * Returns true if the member is neither paused nor killed.
  */
     public boolean isRunning() {
-        return runState.isRunning();
+        return pauseLock.isRunning();
     }
 
     /**
  * Blocks while the member is paused or killed.
  */
     public void awaitRunning() throws InterruptedException {
-        runState.awaitRunning();
+        pauseLock.awaitRunning();
     }
 
     /**
  * Waits until the member is running, then runs a unit of work that a pause waits for.
  */
-    public void step(Runnable step) throws InterruptedException {
-        runState.step(step);
+    public void runStep(Runnable step) throws InterruptedException {
+        pauseLock.runStep(step);
     }
 
     /**
  * Suspends all work between two steps and freezes the member's connections. Clocks keep running.
  */
     public synchronized void pause() throws InterruptedException {
-        require(Life.RUNNING, "paused");
-        life = Life.PAUSED;
-        network.freeze(name(), true);
-        hold("pause");
+        requireState(Lifecycle.RUNNING, "paused");
+        lifecycle = Lifecycle.PAUSED;
+        network.setFrozen(name(), true);
+        suspendSteps("pause");
     }
 
     /**
  * Resumes a paused member.
  */
     public synchronized void resume() {
-        require(Life.PAUSED, "resumed");
-        life = Life.RUNNING;
-        log.info("event=member_resumed member={}", name());
-        runState.release();
-        network.freeze(name(), false);
+        requireState(Lifecycle.PAUSED, "resumed");
+        lifecycle = Lifecycle.RUNNING;
+        LOG.info("event=member_resumed member={}", name());
+        pauseLock.resume();
+        network.setFrozen(name(), false);
     }
 
     /**
  * Simulates a power loss: resets connections and stops all programs.
  */
     public synchronized void kill() throws InterruptedException {
-        if (life == Life.KILLED) {
+        if (lifecycle == Lifecycle.KILLED) {
             throw new IllegalStateException(name() + " is already killed");
         }
-        life = Life.KILLED;
-        network.takeDown(name(), true);
-        network.freeze(name(), false);
-        hold("kill");
+        lifecycle = Lifecycle.KILLED;
+        network.setDown(name(), true);
+        network.setFrozen(name(), false);
+        suspendSteps("kill");
         journals.close();
         programs.forEach(MemberProgram::stop);
     }
@@ -320,18 +320,18 @@ public final class SimulatedCluster implements AutoCloseable {
  * Restarts a killed member, including its pods and programs.
  */
     public synchronized void restart() {
-        require(Life.KILLED, "restarted");
-        life = Life.RUNNING;
-        log.info("event=member_restarted member={}", name());
+        requireState(Lifecycle.KILLED, "restarted");
+        lifecycle = Lifecycle.RUNNING;
+        LOG.info("event=member_restarted member={}", name());
         controllers.afterPowerLoss(clock.instant());
-        runState.release();
-        network.takeDown(name(), false);
+        pauseLock.resume();
+        network.setDown(name(), false);
         programs.forEach(program -> program.start(this));
     }
 
     @Override
     public synchronized void close() {
-        if (life != Life.KILLED) {
+        if (lifecycle != Lifecycle.KILLED) {
             programs.forEach(MemberProgram::stop);
         }
         driver.close();
@@ -341,20 +341,20 @@ public final class SimulatedCluster implements AutoCloseable {
         store.close();
     }
 
-    private void hold(String why) throws InterruptedException {
-        if (!runState.hold()) {
-            log.warn("event=member_step_still_running member={} reason={}", name(), why);
+    private void suspendSteps(String reason) throws InterruptedException {
+        if (!pauseLock.pause()) {
+            LOG.warn("event=member_step_still_running member={} reason={}", name(), reason);
         }
-        log.info("event=member_suspended member={} reason={}", name(), why);
+        LOG.info("event=member_suspended member={} reason={}", name(), reason);
     }
 
-    private void require(Life expected, String what) {
-        if (life != expected) {
-            throw new IllegalStateException(name() + " is " + life + " and cannot be " + what);
+    private void requireState(Lifecycle expected, String action) {
+        if (lifecycle != expected) {
+            throw new IllegalStateException(name() + " is " + lifecycle + " and cannot be " + action);
         }
     }
 
-    private static String token(RandomGenerator random) {
+    private static String randomToken(RandomGenerator random) {
         byte[] bytes = new byte[TOKEN_BYTES];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

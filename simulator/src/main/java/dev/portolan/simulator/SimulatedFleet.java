@@ -1,7 +1,7 @@
 package dev.portolan.simulator;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.simulator.cluster.MemberPlan;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.network.RoundTripTable;
 import dev.portolan.simulator.network.SimulatedNetwork;
 
@@ -24,52 +24,52 @@ import java.util.random.RandomGenerator;
  * A group of simulated member clusters in one process, and the network between them. Thread-safe.
  */
 public final class SimulatedFleet implements AutoCloseable {
-    private static final Duration START_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-    private final FleetPlan plan;
+    private final SimulatedFleetSpec spec;
     private final SimulatedNetwork network;
     private final List<SimulatedCluster> members;
 
     private SimulatedFleet(
-            FleetPlan plan, SimulatedNetwork network, List<SimulatedCluster> members) {
-        this.plan = plan;
+            SimulatedFleetSpec spec, SimulatedNetwork network, List<SimulatedCluster> members) {
+        this.spec = spec;
         this.network = network;
         this.members = List.copyOf(members);
     }
 
     /**
  * Starts all members in parallel, and returns once their APIs are listening. Must not be called on an event loop.
- * @param folder the root of the volumes, with one subdirectory per member
+ * @param directory the root of the volumes, with one subdirectory per member
  * @param vertx shared by all members; the caller closes it
  * @param random the source of tokens and UIDs; must be thread-safe
  */
     public static SimulatedFleet start(
-            FleetPlan plan, Path folder, Vertx vertx, InstantSource clock, RandomGenerator random)
+            SimulatedFleetSpec spec, Path directory, Vertx vertx, InstantSource clock, RandomGenerator random)
             throws InterruptedException {
-        var network = new SimulatedNetwork(RoundTripTable.ofCloudRegions(), plan.control());
+        var network = new SimulatedNetwork(RoundTripTable.ofCloudRegions(), spec.controlLocation());
         List<Future<SimulatedCluster>> starting = new ArrayList<>();
         List<SimulatedCluster> started = new ArrayList<>();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (MemberPlan member : plan.members()) {
-                Path home = folder.resolve(member.name().value());
+            for (SimulatedMemberSpec member : spec.members()) {
+                Path memberDirectory = directory.resolve(member.name().value());
                 starting.add(
                         executor.submit(() ->
                                 SimulatedCluster.start(
-                                        member, plan, home, network, vertx, clock, random)));
+                                        member, spec, memberDirectory, network, vertx, clock, random)));
             }
             for (Future<SimulatedCluster> future : starting) {
-                started.add(future.get(START_DEADLINE.toSeconds(), TimeUnit.SECONDS));
+                started.add(future.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             }
         } catch (ExecutionException | TimeoutException e) {
             network.close();
             started.forEach(SimulatedCluster::close);
             throw new IllegalStateException("cannot start the simulated fleet: " + e.getMessage(), e);
         }
-        return new SimulatedFleet(plan, network, started);
+        return new SimulatedFleet(spec, network, started);
     }
 
-    public FleetPlan plan() {
-        return plan;
+    public SimulatedFleetSpec spec() {
+        return spec;
     }
 
     /**
@@ -110,7 +110,7 @@ public final class SimulatedFleet implements AutoCloseable {
     public InetSocketAddress exposeControl(int port, InetSocketAddress backend) {
         return network.expose(
                 SimulatedNetwork.CONTROL,
-                new InetSocketAddress(plan.controlAddress(), plan.fixedPorts() ? port : 0),
+                new InetSocketAddress(spec.controlAddress(), spec.fixedPorts() ? port : 0),
                 backend);
     }
 

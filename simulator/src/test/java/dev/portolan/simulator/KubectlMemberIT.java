@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
  * Drives a simulated member cluster with the real kubectl.
  */
 class KubectlMemberIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final String SHOP =
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String SHOP_MANIFEST =
             """
             apiVersion: v1
             kind: Namespace
@@ -74,8 +74,8 @@ class KubectlMemberIT {
                   resources: {requests: {storage: 1Gi}}
             """;
 
-    @TempDir Path folder;
-    private StartedFleet started;
+    @TempDir Path directory;
+    private SimulatedFleetFixture fixture;
     private SimulatedCluster member;
     private Path kubeconfig;
     private Path binary;
@@ -83,22 +83,22 @@ class KubectlMemberIT {
     @BeforeEach
     void start() throws Exception {
         binary = ExternalPrograms.kubectl();
-        started = new StartedFleet(1, folder);
-        member = started.member(0);
-        kubeconfig = folder.resolve("kubeconfig");
+        fixture = new SimulatedFleetFixture(1, directory);
+        member = fixture.member(0);
+        kubeconfig = directory.resolve("kubeconfig");
         Files.writeString(kubeconfig, member.kubeconfig().toYaml());
     }
 
     @AfterEach
     void stop() throws Exception {
-        if (started != null) {
-            started.close();
+        if (fixture != null) {
+            fixture.close();
         }
     }
 
     @Test
-    void runsAShopAndShowsIt() throws Exception {
-        Path manifest = Files.writeString(folder.resolve("shop.yaml"), SHOP);
+    void deploysInspectsScalesAndDeletesAnApplication() throws Exception {
+        Path manifest = Files.writeString(directory.resolve("shop.yaml"), SHOP_MANIFEST);
         kubectl("apply", "-f", manifest.toString());
         kubectl("rollout", "status", "deployment/frontend", "-n", "shop", "--timeout=30s");
         kubectl(
@@ -134,11 +134,11 @@ class KubectlMemberIT {
                 .isEqualTo("true true true 8080");
         assertThat(kubectl("get", "nodes")).contains("Ready").contains("aws-frankfurt-node-3");
 
-        Path journal = member.folder(new Namespace("shop"), "data-db-0").resolve("journal.log");
-        await().atMost(PATIENCE).until(() -> Files.exists(journal) && Files.size(journal) > 500);
+        Path journal = member.claimDirectory(new Namespace("shop"), "data-db-0").resolve("journal.log");
+        await().atMost(TIMEOUT).until(() -> Files.exists(journal) && Files.size(journal) > 500);
 
         kubectl("scale", "deployment/frontend", "--replicas=1", "-n", "shop");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(
                                         kubectl(
@@ -158,18 +158,18 @@ class KubectlMemberIT {
         List<String> command =
                 new ArrayList<>(List.of(binary.toString(), "--kubeconfig", kubeconfig.toString()));
         command.addAll(List.of(arguments));
-        Path output = Files.createTempFile(folder, "kubectl", ".out");
+        Path output = Files.createTempFile(directory, "kubectl", ".out");
         Process process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();
-        boolean ended = process.waitFor(PATIENCE.toSeconds() + 10, TimeUnit.SECONDS);
-        if (!ended) {
+        boolean exited = process.waitFor(TIMEOUT.toSeconds() + 10, TimeUnit.SECONDS);
+        if (!exited) {
             process.destroyForcibly();
         }
         String text = Files.readString(output, StandardCharsets.UTF_8);
-        assertThat(ended && process.exitValue() == 0).as("%s:%n%s", command, text).isTrue();
+        assertThat(exited && process.exitValue() == 0).as("%s:%n%s", command, text).isTrue();
         return text;
     }
 }

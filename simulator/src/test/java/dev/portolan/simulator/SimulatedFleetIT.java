@@ -36,36 +36,36 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 class SimulatedFleetIT {
     private static final Namespace SHOP = new Namespace("shop");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    @TempDir Path folder;
-    private StartedFleet started;
+    @TempDir Path directory;
+    private SimulatedFleetFixture fixture;
 
     @BeforeEach
     void start() throws Exception {
-        started = new StartedFleet(5, folder);
+        fixture = new SimulatedFleetFixture(5, directory);
     }
 
     @AfterEach
     void stop() throws Exception {
-        started.close();
+        fixture.close();
     }
 
     @Test
-    void aProbeFromOneMemberToAnotherTakesTheirRoundTrip() throws Exception {
-        SimulatedCluster frankfurt = started.member(0);
-        SimulatedCluster virginia = started.member(2);
+    void probeBetweenMembersTakesTheirRoundTripTime() throws Exception {
+        SimulatedCluster frankfurt = fixture.member(0);
+        SimulatedCluster virginia = fixture.member(2);
         assertThat(probeMillis(frankfurt, virginia)).isBetween(88.0, 300.0);
-        started.fleet.network().setRoundTrip(frankfurt.name(), virginia.name(), 10);
+        fixture.fleet.network().setRoundTrip(frankfurt.name(), virginia.name(), 10);
         assertThat(probeMillis(frankfurt, virginia)).isBetween(10.0, 85.0);
     }
 
     @Test
-    void aPausedMemberAnswersNobodyAndItsTicksStop() throws Exception {
-        SimulatedCluster member = started.member(0);
+    void pausedMemberStopsRespondingAndTicking() throws Exception {
+        SimulatedCluster member = fixture.member(0);
         AtomicInteger ticks = new AtomicInteger();
         member.onTick(ticks::incrementAndGet);
-        await().atMost(PATIENCE).until(() -> ticks.get() > 1);
+        await().atMost(TIMEOUT).until(() -> ticks.get() > 1);
         member.pause();
         int atPause = ticks.get();
         assertThat(member.isRunning()).isFalse();
@@ -77,44 +77,44 @@ class SimulatedFleetIT {
             assertThatThrownBy(in::read).isInstanceOf(SocketTimeoutException.class);
             assertThat(ticks).hasValue(atPause);
             member.resume();
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             assertThat(in.read()).isEqualTo('H');
         }
-        await().atMost(PATIENCE).until(() -> ticks.get() > atPause);
+        await().atMost(TIMEOUT).until(() -> ticks.get() > atPause);
     }
 
     @Test
-    void aKilledMemberKeepsItsObjectsAndVolumesAndItsJournalGoesOn() throws Exception {
-        SimulatedCluster member = started.member(1);
-        runJournal(member.store());
-        Path journal = member.folder(SHOP, "data-db-0").resolve("journal.log");
-        await().atMost(PATIENCE).until(() -> lines(journal) > 10);
+    void objectsVolumesAndJournalSurviveKillAndRestart() throws Exception {
+        SimulatedCluster member = fixture.member(1);
+        deployJournalingPod(member.store());
+        Path journal = member.claimDirectory(SHOP, "data-db-0").resolve("journal.log");
+        await().atMost(TIMEOUT).until(() -> lineCount(journal) > 10);
         member.kill();
         JournalCheck before = check(journal);
-        assertThatThrownBy(() -> probeMillis(started.member(0), member))
+        assertThatThrownBy(() -> probeMillis(fixture.member(0), member))
                 .isInstanceOf(IOException.class);
         member.restart();
-        await().atMost(PATIENCE).until(() -> lines(journal) > before.lines().size() + 10);
+        await().atMost(TIMEOUT).until(() -> lineCount(journal) > before.lines().size() + 10);
         JournalCheck after = check(journal);
         assertThat(after.problems()).isEmpty();
-        assertThat(after.continues(before)).isTrue();
+        assertThat(after.startsWith(before)).isTrue();
     }
 
     @Test
-    void aProgramStartsAgainWithItsMachineAndIsFoundWhereItWas() throws Exception {
-        SimulatedCluster member = started.member(3);
-        var program = new Greeter();
+    void programRestartsWithItsMemberAtTheSameAddress() throws Exception {
+        SimulatedCluster member = fixture.member(3);
+        var program = new StartCountServer();
         member.install(program);
-        InetSocketAddress first = program.reachedAt;
-        assertThat(greeting(first)).isEqualTo('1');
+        InetSocketAddress first = program.exposedAddress;
+        assertThat(readStartCount(first)).isEqualTo('1');
         member.kill();
-        assertThatThrownBy(() -> greeting(first)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> readStartCount(first)).isInstanceOf(IOException.class);
         member.restart();
-        assertThat(program.reachedAt).isEqualTo(first);
-        assertThat(greeting(first)).isEqualTo('2');
+        assertThat(program.exposedAddress).isEqualTo(first);
+        assertThat(readStartCount(first)).isEqualTo('2');
     }
 
-    private static int greeting(InetSocketAddress address) throws IOException {
+    private static int readStartCount(InetSocketAddress address) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(address, 2000);
             socket.setSoTimeout(5000);
@@ -125,20 +125,20 @@ class SimulatedFleetIT {
     /**
  * A program that sends each client the number of times it has been started.
  */
-    private static final class Greeter implements MemberProgram {
+    private static final class StartCountServer implements MemberProgram {
         private int starts;
         private ServerSocket listener;
-        private InetSocketAddress reachedAt;
+        private InetSocketAddress exposedAddress;
 
         @Override
         public void start(SimulatedCluster member) {
             try {
                 starts++;
                 listener = new ServerSocket(0, 5, InetAddress.getByName(member.address()));
-                reachedAt =
+                exposedAddress =
                         member.expose(7070, (InetSocketAddress) listener.getLocalSocketAddress());
-                ServerSocket mine = listener;
-                Thread.ofVirtual().start(() -> greet(mine));
+                ServerSocket serverSocket = listener;
+                Thread.ofVirtual().start(() -> serve(serverSocket));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -153,12 +153,12 @@ class SimulatedFleetIT {
             }
         }
 
-        private void greet(ServerSocket mine) {
-            while (!mine.isClosed()) {
-                try (Socket socket = mine.accept()) {
+        private void serve(ServerSocket serverSocket) {
+            while (!serverSocket.isClosed()) {
+                try (Socket socket = serverSocket.accept()) {
                     socket.getOutputStream().write('0' + starts);
                 } catch (IOException e) {
-                    if (!mine.isClosed()) {
+                    if (!serverSocket.isClosed()) {
                         throw new UncheckedIOException(e);
                     }
                 }
@@ -168,23 +168,23 @@ class SimulatedFleetIT {
 
     @Test
     void nothingIsWrittenThroughAClosedGate() throws Exception {
-        SimulatedCluster member = started.member(2);
-        runJournal(member.store());
-        Path journal = member.folder(SHOP, "data-db-0").resolve("journal.log");
-        await().atMost(PATIENCE).until(() -> lines(journal) > 5);
-        member.gate((namespace, claim, write) -> new WriteGate.Denied("fenced"));
-        await().atMost(PATIENCE).until(() -> member.deniedWrites() > 3);
-        Instant closed = Instant.now();
-        long count = lines(journal);
+        SimulatedCluster member = fixture.member(2);
+        deployJournalingPod(member.store());
+        Path journal = member.claimDirectory(SHOP, "data-db-0").resolve("journal.log");
+        await().atMost(TIMEOUT).until(() -> lineCount(journal) > 5);
+        member.setWriteGate((namespace, claim, write) -> new WriteGate.Denied("fenced"));
+        await().atMost(TIMEOUT).until(() -> member.deniedWrites() > 3);
+        Instant closedAt = Instant.now();
+        long count = lineCount(journal);
         long denied = member.deniedWrites();
-        await().atMost(PATIENCE).until(() -> member.deniedWrites() > denied + 5);
-        assertThat(lines(journal)).isEqualTo(count);
-        assertThat(check(journal).acceptedAfter(Epoch.NONE, closed)).isEmpty();
+        await().atMost(TIMEOUT).until(() -> member.deniedWrites() > denied + 5);
+        assertThat(lineCount(journal)).isEqualTo(count);
+        assertThat(check(journal).acceptedAfter(Epoch.NONE, closedAt)).isEmpty();
     }
 
     private static double probeMillis(SimulatedCluster from, SimulatedCluster to)
             throws IOException {
-        double best = Double.MAX_VALUE;
+        double minMillis = Double.MAX_VALUE;
         for (int i = 0; i < 5; i++) {
             try (Socket socket = new Socket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getByName(from.address()), 0));
@@ -195,10 +195,10 @@ class SimulatedFleetIT {
                 if (socket.getInputStream().read() != 'H') {
                     throw new IOException("no response from " + to.name());
                 }
-                best = Math.min(best, (System.nanoTime() - start) / 1e6);
+                minMillis = Math.min(minMillis, (System.nanoTime() - start) / 1e6);
             }
         }
-        return best;
+        return minMillis;
     }
 
     private static byte[] request() {
@@ -208,7 +208,7 @@ class SimulatedFleetIT {
     /**
  * Stores a StatefulSet whose pod writes a journal, bypassing the API server.
  */
-    private static void runJournal(ResourceStore store) {
+    private static void deployJournalingPod(ResourceStore store) {
         store.write(
                 Write.create(
                         ResourceKey.of(ResourceType.NAMESPACES, "shop"),
@@ -234,7 +234,7 @@ class SimulatedFleetIT {
                                 """)));
     }
 
-    private static long lines(Path journal) {
+    private static long lineCount(Path journal) {
         if (!Files.exists(journal)) {
             return 0;
         }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PlacePermission;
-import dev.portolan.model.access.Rule;
+import dev.portolan.model.access.RbacRule;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -23,13 +23,13 @@ import java.util.Map;
  * namespace administrator can install a chart whose Role names them. Pure.
  */
 public final class DefaultRoles {
-    private static final String AGGREGATE_TO = "rbac.authorization.k8s.io/aggregate-to-";
+    private static final String AGGREGATE_LABEL_PREFIX = "rbac.authorization.k8s.io/aggregate-to-";
     private static final String READ = "get list watch";
     private static final String WRITE = "create update patch delete deletecollection";
-    private static final String CONNECTIONS =
+    private static final String CONNECT_SUBRESOURCES =
             "pods/attach pods/exec pods/portforward pods/proxy services/proxy";
 
-    private static final List<Rule> VIEW =
+    private static final List<RbacRule> VIEW =
             List.of(
                     rule(
                             READ,
@@ -54,9 +54,9 @@ public final class DefaultRoles {
                     rule(READ, "resource.k8s.io", "resourceclaimtemplates"),
                     rule(READ, ResourceType.PORTOLAN_GROUP, "memberclusters"));
 
-    private static final List<Rule> EDIT =
+    private static final List<RbacRule> EDIT =
             List.of(
-                    rule(READ + " " + WRITE, "", "secrets " + CONNECTIONS),
+                    rule(READ + " " + WRITE, "", "secrets " + CONNECT_SUBRESOURCES),
                     rule(WRITE, "", "configmaps events persistentvolumeclaims pods services"),
                     rule(WRITE, "", "replicationcontrollers replicationcontrollers/scale"),
                     rule(WRITE + " impersonate", "", "serviceaccounts"),
@@ -82,7 +82,7 @@ public final class DefaultRoles {
                     rule(WRITE, ResourceType.MCS_GROUP, "serviceexports"),
                     rule(WRITE, ResourceType.DNS_ENDPOINTS.group(), "dnsendpoints"));
 
-    private static final List<Rule> ADMIN =
+    private static final List<RbacRule> ADMIN =
             List.of(
                     rule("create", "authorization.k8s.io", "localsubjectaccessreviews"),
                     rule(READ + " " + WRITE, RuleResolver.RBAC_GROUP, "roles rolebindings"));
@@ -92,26 +92,26 @@ public final class DefaultRoles {
     /** Returns the roles and the binding of {@code cluster-admin}, without their metadata. */
     public static Map<ResourceKey, ObjectNode> of(KindRegistry kinds) {
         Map<ResourceKey, ObjectNode> objects = new LinkedHashMap<>();
-        List<Rule> rules = new ArrayList<>(VIEW);
+        List<RbacRule> rules = new ArrayList<>(VIEW);
         kinds.kinds().stream()
                 .filter(kind -> kind.namespaced() && kind.origin() != ServedKind.Origin.BUILT_IN)
                 .forEach(kind -> rules.add(rule(READ, kind.group(), kind.plural())));
-        put(objects, "view", rules, "view");
+        putClusterRole(objects, "view", rules, "view");
         rules.addAll(EDIT);
-        put(objects, "edit", rules, "view", "edit");
+        putClusterRole(objects, "edit", rules, "view", "edit");
         rules.addAll(ADMIN);
-        put(objects, "admin", rules, "view", "edit", "admin");
-        put(objects, "cluster-admin", List.of(Rule.EVERYTHING));
-        put(
+        putClusterRole(objects, "admin", rules, "view", "edit", "admin");
+        putClusterRole(objects, "cluster-admin", List.of(RbacRule.EVERYTHING));
+        putClusterRole(
                 objects,
                 "portolan:place",
                 List.of(rule(PlacePermission.VERB, ResourceType.PORTOLAN_GROUP, "memberclusters")));
-        ObjectNode binding = object("ClusterRoleBinding");
+        ObjectNode binding = newRbacObject("ClusterRoleBinding");
         binding.putArray("subjects")
                 .addObject()
                 .put("apiGroup", ResourceType.ROLES.group())
                 .put("kind", "Group")
-                .put("name", Identity.ADMINISTRATORS);
+                .put("name", UserIdentity.ADMINISTRATORS);
         binding.putObject("roleRef")
                 .put("apiGroup", ResourceType.ROLES.group())
                 .put("kind", "ClusterRole")
@@ -121,11 +121,11 @@ public final class DefaultRoles {
     }
 
     /** Each argument is a list of words, separated by spaces. */
-    private static Rule rule(String verbs, String groups, String resources) {
-        return new Rule(words(verbs), words(groups), words(resources), List.of(), List.of());
+    private static RbacRule rule(String verbs, String groups, String resources) {
+        return new RbacRule(words(verbs), words(groups), words(resources), List.of(), List.of());
     }
 
-    private static Rule readWithStatus(String group, String resources) {
+    private static RbacRule readWithStatus(String group, String resources) {
         return rule(READ, group, resources.replaceAll("\\w+", "$0 $0/status"));
     }
 
@@ -133,23 +133,23 @@ public final class DefaultRoles {
         return List.of(text.split(" ", -1));
     }
 
-    private static void put(
+    private static void putClusterRole(
             Map<ResourceKey, ObjectNode> objects,
             String name,
-            List<Rule> rules,
-            String... aggregated) {
-        ObjectNode role = object("ClusterRole");
+            List<RbacRule> rules,
+            String... aggregatedRoles) {
+        ObjectNode role = newRbacObject("ClusterRole");
         role.set("rules", Json.array(rules));
-        for (String part : aggregated) {
+        for (String aggregatedRole : aggregatedRoles) {
             role.withArray("/aggregationRule/clusterRoleSelectors")
                     .addObject()
                     .putObject("matchLabels")
-                    .put(AGGREGATE_TO + part, "true");
+                    .put(AGGREGATE_LABEL_PREFIX + aggregatedRole, "true");
         }
         objects.put(ResourceKey.of(ResourceType.CLUSTER_ROLES, name), role);
     }
 
-    private static ObjectNode object(String kind) {
+    private static ObjectNode newRbacObject(String kind) {
         return Json.mapper()
                 .createObjectNode()
                 .put("apiVersion", ResourceType.ROLES.group() + "/v1")

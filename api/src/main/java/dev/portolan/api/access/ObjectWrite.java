@@ -2,7 +2,7 @@ package dev.portolan.api.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
 /**
  * A validated create or update, as input to {@link WriteAuthorizer}.
  * @param object the object to be stored
- * @param old the currently stored object; empty for a create
+ * @param oldObject the currently stored object; empty for a create
  */
 public record ObjectWrite(
-        Identity caller, ResourceType type, Document object, Optional<Document> old) {
+        UserIdentity caller, ResourceType type, Document object, Optional<Document> oldObject) {
     ResourceKey key() {
         return new ResourceKey(type, object.namespace(), object.name());
     }
 
     /** Returns true for an update that adds a finalizer, which keeps a deleted object in effect. */
     boolean addsFinalizer() {
-        return old.filter(before -> !finalizers(before).containsAll(finalizers(object)))
+        return oldObject.filter(before -> !finalizers(before).containsAll(finalizers(object)))
                 .isPresent();
     }
 
@@ -36,7 +36,7 @@ public record ObjectWrite(
 
     /** Returns true if the write sets, changes or removes a field. */
     boolean changes(String... path) {
-        return old.map(before -> !before.at(path).equals(object.at(path)))
+        return oldObject.map(before -> !before.at(path).equals(object.at(path)))
                 .orElseGet(() -> object.has(path));
     }
 }

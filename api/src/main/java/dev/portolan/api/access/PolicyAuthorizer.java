@@ -2,19 +2,19 @@ package dev.portolan.api.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.admission.Admission;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.security.Identity;
-import dev.portolan.model.access.Attempt;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.access.UserInfo;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
-import dev.portolan.model.policy.WorkloadTerm;
+import dev.portolan.model.policy.WorkloadAffinityTerm;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -33,17 +33,17 @@ import java.util.stream.Stream;
  * Checks that a placement policy stays within its author's RBAC permissions, and records that author in the policy's status. Selectors are checked by kind, so the result also holds for objects that are created or labelled later.
  */
 final class PolicyAuthorizer {
-    private static final String ANY = "*";
-    private static final String[] TAKE_OVER = {
+    private static final String WILDCARD = "*";
+    private static final String[] TAKE_OVER_PATH = {
         "metadata", "annotations", PolicyAuthor.TAKE_OVER_ANNOTATION
     };
 
-    private final Permissions permissions;
-    private final Admission.Others stored;
+    private final RbacAuthorizer rbacAuthorizer;
+    private final AdmissionCheck.ObjectLister objectLister;
 
-    PolicyAuthorizer(Permissions permissions, Admission.Others stored) {
-        this.permissions = permissions;
-        this.stored = stored;
+    PolicyAuthorizer(RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
+        this.rbacAuthorizer = rbacAuthorizer;
+        this.objectLister = objectLister;
     }
 
     static boolean isPolicy(ResourceType type) {
@@ -55,30 +55,30 @@ final class PolicyAuthorizer {
  * Authorizes a policy write, and returns the policy with the verified author in place of any that the client sent.
  */
     Document authorize(ObjectWrite write, Consumer<String> warnings) {
-        Optional<PolicyAuthor> previous = write.old().flatMap(PolicyAuthor::of);
-        boolean takesOver = write.object().has(TAKE_OVER) && write.changes(TAKE_OVER);
+        Optional<PolicyAuthor> previousAuthor = write.oldObject().flatMap(PolicyAuthor::of);
+        boolean takesOver = write.object().has(TAKE_OVER_PATH) && write.changes(TAKE_OVER_PATH);
         if (!write.changes("spec") && !takesOver) {
-            checkFinalizers(write, previous);
+            checkFinalizers(write, previousAuthor);
             return write.changes("status", PolicyAuthor.FIELD)
-                    ? withAuthor(write.object(), previous)
+                    ? withAuthor(write.object(), previousAuthor)
                     : write.object();
         }
-        Identity caller = write.caller();
-        write.old().ifPresent(old -> checkSelectors(caller, write.key(), old));
+        UserIdentity caller = write.caller();
+        write.oldObject().ifPresent(old -> checkSelectors(caller, write.key(), old));
         checkSelectors(caller, write.key(), write.object());
         checkAffinity(write);
-        if (!takesOver && previous.isPresent() && keepsAuthor(write, previous.get())) {
+        if (!takesOver && previousAuthor.isPresent() && keepsAuthor(write, previousAuthor.get())) {
             warnings.accept(
                     "the policy still uses only the clusters allowed to \"%s\"; to use yours, set the annotation %s to a new value"
-                            .formatted(previous.get().user(), PolicyAuthor.TAKE_OVER_ANNOTATION));
-            return withAuthor(write.object(), previous);
+                            .formatted(previousAuthor.get().user(), PolicyAuthor.TAKE_OVER_ANNOTATION));
+            return withAuthor(write.object(), previousAuthor);
         }
-        if (clustersOf(caller, write).isNowhere()) {
+        if (allowedClusters(caller, write).allowsNoCluster()) {
             warnings.accept(
                     "the policy can use no cluster until an administrator grants you the verb"
                             + " \"place\" on memberclusters");
         }
-        previous.filter(author -> !author.user().equals(caller.user()))
+        previousAuthor.filter(author -> !author.user().equals(caller.user()))
                 .ifPresent(author ->
                         warnings.accept(
                                 "the policy now uses the clusters allowed to \"%s\", instead of those allowed to \"%s\""
@@ -94,13 +94,13 @@ final class PolicyAuthorizer {
         if (write.key().namespace().isNone() || author.user().equals(write.caller().user())) {
             return false;
         }
-        PlacePermission ofAuthor = clustersOf(author, write);
-        PlacePermission ofCaller = clustersOf(write.caller(), write);
-        if (ofAuthor.covers(ofCaller)) {
+        PlacePermission authorClusters = allowedClusters(author, write);
+        PlacePermission callerClusters = allowedClusters(write.caller(), write);
+        if (authorClusters.covers(callerClusters)) {
             return false;
         }
-        if (!ofCaller.covers(ofAuthor)) {
-            throw Failures.forbidden(
+        if (!callerClusters.covers(authorClusters)) {
+            throw ApiErrors.forbidden(
                     write.key(),
                     "you and its author \"%s\" may use different clusters; to use yours, set the annotation %s to a new value"
                             .formatted(author.user(), PolicyAuthor.TAKE_OVER_ANNOTATION));
@@ -110,40 +110,40 @@ final class PolicyAuthorizer {
 
     private void checkFinalizers(ObjectWrite write, Optional<PolicyAuthor> author) {
         if (write.addsFinalizer()
-                && !clustersOf(write.caller(), write)
+                && !allowedClusters(write.caller(), write)
                         .covers(
-                                author.map(known -> clustersOf(known, write))
+                                author.map(policyAuthor -> allowedClusters(policyAuthor, write))
                                         .orElse(PlacePermission.EVERYWHERE))) {
-            throw Failures.forbidden(
+            throw ApiErrors.forbidden(
                     write.key(),
                     "a finalizer keeps a deleted policy in effect, so adding one needs the verb"
                             + " \"place\" on all clusters of its author");
         }
     }
 
-    private PlacePermission clustersOf(UserInfo user, ObjectWrite write) {
-        return PlacePermission.of(permissions.rules(), user, write.key().namespace());
+    private PlacePermission allowedClusters(UserInfo user, ObjectWrite write) {
+        return PlacePermission.of(rbacAuthorizer.ruleResolver(), user, write.key().namespace());
     }
 
     /**
  * Requires {@code bind} or {@code escalate} to write a role or binding that a policy already propagates. Holding its permissions here is not enough, because that proves nothing about the caller's permissions in a member cluster.
  */
     void checkSelectedRbac(ObjectWrite write) {
-        Attempt.OnResource exemption = Escalation.exemption(write);
-        if (permissions.allows(write.caller(), exemption)) {
+        AccessRequest.Resource bypassPermission = EscalationCheck.bypassPermission(write);
+        if (rbacAuthorizer.allows(write.caller(), bypassPermission)) {
             return;
         }
         List<Document> policies =
                 new ArrayList<>(
-                        stored.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));
+                        objectLister.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));
         if (!write.key().namespace().isNone()) {
-            policies.addAll(stored.list(ResourceType.PLACEMENT_POLICIES, write.key().namespace()));
+            policies.addAll(objectLister.list(ResourceType.PLACEMENT_POLICIES, write.key().namespace()));
         }
         for (Document policy : policies) {
             if (selectors(policy).anyMatch(selector -> selector.matches(write.object()))) {
-                permissions.require(
+                rbacAuthorizer.require(
                         write.caller(),
-                        exemption,
+                        bypassPermission,
                         write.key(),
                         policy.kind() + " " + policy.name() + " propagates it to member clusters");
             }
@@ -153,17 +153,17 @@ final class PolicyAuthorizer {
     /**
  * Requires permission to propagate each selected kind. This also applies to replacing or deleting a policy, which deletes the propagated objects, such as a ResourceQuota that limits the caller.
  */
-    void checkSelectors(Identity caller, ResourceKey key, Document policy) {
+    void checkSelectors(UserIdentity caller, ResourceKey key, Document policy) {
         if (caller.inAdministratorsGroup()) {
             return;
         }
-        Set<Attempt> checked = new HashSet<>();
+        Set<AccessRequest> checked = new HashSet<>();
         for (ResourceSelector selector : selectors(policy).toList()) {
-            for (Attempt.OnResource right : rightsToCopy(selector, key.namespace())) {
-                if (checked.add(right)) {
-                    permissions.require(
+            for (AccessRequest.Resource permission : permissionsToPropagate(selector, key.namespace())) {
+                if (checked.add(permission)) {
+                    rbacAuthorizer.require(
                             caller,
-                            right,
+                            permission,
                             key,
                             "spec.resourceSelectors names "
                                     + selector.apiVersion()
@@ -174,7 +174,7 @@ final class PolicyAuthorizer {
         }
     }
 
-    private static List<Attempt.OnResource> rightsToCopy(
+    private static List<AccessRequest.Resource> permissionsToPropagate(
             ResourceSelector selector, Namespace namespace) {
         // An unknown kind may be served later, so require the permission on its whole API group.
         ResourceType type =
@@ -182,16 +182,16 @@ final class PolicyAuthorizer {
                         .byKind(selector.apiVersion(), selector.kind())
                         .map(ServedKind::type)
                         .orElseGet(() ->
-                                new ResourceType(ResourceType.groupOf(selector.apiVersion()), ANY));
-        Attempt.OnResource create = Attempt.OnResource.of("create", type, namespace);
-        if (Escalation.isBinding(type)) {
+                                new ResourceType(ResourceType.groupOf(selector.apiVersion()), WILDCARD));
+        AccessRequest.Resource create = AccessRequest.Resource.of("create", type, namespace);
+        if (EscalationCheck.isBinding(type)) {
             return List.of(
                     create,
-                    Attempt.OnResource.of("bind", ResourceType.CLUSTER_ROLES, namespace),
-                    Attempt.OnResource.of("bind", ResourceType.ROLES, namespace));
+                    AccessRequest.Resource.of("bind", ResourceType.CLUSTER_ROLES, namespace),
+                    AccessRequest.Resource.of("bind", ResourceType.ROLES, namespace));
         }
         return type.group().equals(RuleResolver.RBAC_GROUP)
-                ? List.of(create, Attempt.OnResource.of("escalate", type, namespace))
+                ? List.of(create, AccessRequest.Resource.of("escalate", type, namespace))
                 : List.of(create);
     }
 
@@ -203,17 +203,17 @@ final class PolicyAuthorizer {
             return;
         }
         PlacementPolicy.Spec spec = PlacementPolicy.read(write.object()).spec();
-        List<Namespace> others =
+        List<Namespace> otherNamespaces =
                 Stream.concat(spec.workloadAffinity().terms(), spec.workloadAntiAffinity().terms())
                         .flatMap(term -> term.namespaces().stream())
                         .filter(namespace -> !namespace.equals(write.key().namespace()))
                         .distinct()
                         .toList();
-        for (Namespace other : others) {
-            Namespace scope = other.equals(WorkloadTerm.EVERY_NAMESPACE) ? Namespace.NONE : other;
-            permissions.require(
+        for (Namespace other : otherNamespaces) {
+            Namespace scope = other.equals(WorkloadAffinityTerm.ALL_NAMESPACES) ? Namespace.NONE : other;
+            rbacAuthorizer.require(
                     write.caller(),
-                    Attempt.OnResource.of("list", ResourceType.PLACEMENTS, scope),
+                    AccessRequest.Resource.of("list", ResourceType.PLACEMENTS, scope),
                     write.key(),
                     "an affinity term names the namespace " + other);
         }
@@ -231,7 +231,7 @@ final class PolicyAuthorizer {
         return policy.edit(root -> {
             ObjectNode status = root.withObject("/status");
             status.remove(PolicyAuthor.FIELD);
-            author.ifPresent(known -> status.set(PolicyAuthor.FIELD, Json.tree(known)));
+            author.ifPresent(policyAuthor -> status.set(PolicyAuthor.FIELD, Json.tree(policyAuthor)));
         });
     }
 }

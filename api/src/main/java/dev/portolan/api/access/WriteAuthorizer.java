@@ -1,8 +1,8 @@
 package dev.portolan.api.access;
 
-import dev.portolan.api.admission.Admission;
-import dev.portolan.api.security.Identity;
-import dev.portolan.model.access.Attempt;
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
@@ -12,7 +12,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.model.workload.Reservation;
+import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.util.HashSet;
 import java.util.List;
@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Authorizes the content of a write, after {@link Permissions} has allowed its verb. Portolan acts on stored objects with its own credentials, so the caller needs permission for everything that an object makes Portolan do. Thread-safe.
+ * Authorizes the content of a write, after {@link RbacAuthorizer} has allowed its verb. Portolan acts on stored objects with its own credentials, so the caller needs permission for everything that an object makes Portolan do. Thread-safe.
  */
 public final class WriteAuthorizer {
     /**
  * Types that Portolan's controllers trust as their own state. Namespace roles never grant write access to them.
  */
-    private static final Set<ResourceType> SYSTEM_RECORDS =
+    private static final Set<ResourceType> SYSTEM_OWNED_TYPES =
             Set.of(
                     ResourceType.PLACEMENTS,
                     ResourceType.MEMBER_SERVICES,
@@ -38,7 +38,7 @@ public final class WriteAuthorizer {
     /**
  * Types exempt from the system namespace check: controllers write them to kube-system, and they never reach a member cluster.
  */
-    private static final Set<ResourceType> LOCAL_TYPES =
+    private static final Set<ResourceType> UNPROPAGATED_TYPES =
             Set.of(ResourceType.LEASES, ResourceType.EVENTS);
 
     private static final List<String[]> PRIORITY_CLASS_FIELDS =
@@ -48,16 +48,16 @@ public final class WriteAuthorizer {
                         "spec", "jobTemplate", "spec", "template", "spec", "priorityClassName"
                     });
 
-    private final Permissions permissions;
-    private final Admission.Others stored;
-    private final Escalation escalation;
-    private final PolicyAuthorizer policies;
+    private final RbacAuthorizer rbacAuthorizer;
+    private final AdmissionCheck.ObjectLister objectLister;
+    private final EscalationCheck escalation;
+    private final PolicyAuthorizer policyAuthorizer;
 
-    public WriteAuthorizer(Permissions permissions, Admission.Others stored) {
-        this.permissions = permissions;
-        this.stored = stored;
-        this.escalation = new Escalation(permissions);
-        this.policies = new PolicyAuthorizer(permissions, stored);
+    public WriteAuthorizer(RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
+        this.rbacAuthorizer = rbacAuthorizer;
+        this.objectLister = objectLister;
+        this.escalation = new EscalationCheck(rbacAuthorizer);
+        this.policyAuthorizer = new PolicyAuthorizer(rbacAuthorizer, objectLister);
     }
 
     /**
@@ -68,20 +68,20 @@ public final class WriteAuthorizer {
  */
     public Document authorize(ObjectWrite write, Consumer<String> warnings) {
         if (!write.caller().inAdministratorsGroup()) {
-            checkLocation(write.caller(), write.key());
+            checkSystemTypeAndNamespace(write.caller(), write.key());
             checkVolumeStatus(write);
             checkVolumeClusters(write);
             checkCredentials(write);
             checkPriorityClass(write);
             checkReservation(write);
         }
-        if (Escalation.appliesTo(write)) {
+        if (EscalationCheck.appliesTo(write)) {
             escalation.check(write);
-            policies.checkSelectedRbac(write);
+            policyAuthorizer.checkSelectedRbac(write);
         }
         escalation.checkPlaceGrant(write);
         return PolicyAuthorizer.isPolicy(write.type())
-                ? policies.authorize(write, warnings)
+                ? policyAuthorizer.authorize(write, warnings)
                 : write.object();
     }
 
@@ -89,22 +89,22 @@ public final class WriteAuthorizer {
  * Checks a delete.
  * @throws ApiException 403 naming the missing permission
  */
-    public void authorizeDelete(Identity caller, StoredObject object) {
+    public void authorizeDelete(UserIdentity caller, StoredObject object) {
         checkDelete(caller, object.key(), object.content());
     }
 
-    private void checkDelete(Identity caller, ResourceKey key, Document object) {
-        checkLocation(caller, key);
+    private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
+        checkSystemTypeAndNamespace(caller, key);
         if (PolicyAuthorizer.isPolicy(key.type())) {
-            policies.checkSelectors(caller, key, object);
+            policyAuthorizer.checkSelectors(caller, key, object);
         }
     }
 
-    private void checkLocation(Identity caller, ResourceKey key) {
-        if (SYSTEM_RECORDS.contains(key.type())) {
-            permissions.require(
+    private void checkSystemTypeAndNamespace(UserIdentity caller, ResourceKey key) {
+        if (SYSTEM_OWNED_TYPES.contains(key.type())) {
+            rbacAuthorizer.require(
                     caller,
-                    Attempt.OnResource.EVERYTHING,
+                    AccessRequest.Resource.EVERYTHING,
                     key,
                     "only Portolan and cluster administrators write this kind");
         }
@@ -112,8 +112,8 @@ public final class WriteAuthorizer {
                 key.type().equals(ResourceType.NAMESPACES)
                         ? Namespace.of(key.name())
                         : key.namespace();
-        if (namespace.isSystem() && !LOCAL_TYPES.contains(key.type())) {
-            permissions.require(
+        if (namespace.isSystem() && !UNPROPAGATED_TYPES.contains(key.type())) {
+            rbacAuthorizer.require(
                     caller,
                     PlacePermission.IN_SYSTEM_NAMESPACES,
                     key,
@@ -123,9 +123,9 @@ public final class WriteAuthorizer {
 
     private void checkVolumeStatus(ObjectWrite write) {
         if (write.type().equals(ResourceType.PROTECTED_APPLICATIONS) && write.changes("status")) {
-            permissions.require(
+            rbacAuthorizer.require(
                     write.caller(),
-                    Attempt.OnResource.EVERYTHING,
+                    AccessRequest.Resource.EVERYTHING,
                     write.key(),
                     "its status decides where the workload runs");
         }
@@ -143,12 +143,12 @@ public final class WriteAuthorizer {
         Set<String> clusters = new TreeSet<>();
         if (write.changes("spec", "workload")) {
             application.status().primary().ifPresent(primary -> clusters.add(primary.value()));
-            application.status().replicas().forEach(copy -> clusters.add(copy.member().value()));
+            application.status().replicas().forEach(replica -> clusters.add(replica.member().value()));
         } else {
-            write.old()
+            write.oldObject()
                     .ifPresent(old -> leases.removeAll(leaseNames(ProtectedApplication.read(old))));
         }
-        stored.list(ResourceType.LEASES, Namespace.SYSTEM).stream()
+        objectLister.list(ResourceType.LEASES, Namespace.SYSTEM).stream()
                 .filter(lease -> leases.contains(lease.name()))
                 .forEach(lease -> clusters.add(lease.text("spec", "holderIdentity")));
         for (String cluster : clusters) {
@@ -162,7 +162,7 @@ public final class WriteAuthorizer {
 
     private static Set<String> leaseNames(ProtectedApplication application) {
         return application.spec().groups().stream()
-                .map(group -> VolumeGroup.leaseKey(application.group(group)).name())
+                .map(group -> VolumeGroup.leaseKey(application.groupName(group)).name())
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
@@ -201,23 +201,23 @@ public final class WriteAuthorizer {
     }
 
     private void checkReservation(ObjectWrite write) {
-        if (write.old().isPresent()
-                && Reservation.until(write.old().get()).isEmpty()
-                && Reservation.until(write.object()).isPresent()) {
+        if (write.oldObject().isPresent()
+                && ReservationAnnotation.expiry(write.oldObject().get()).isEmpty()
+                && ReservationAnnotation.expiry(write.object()).isPresent()) {
             require(
                     write,
                     "delete",
                     write.key(),
-                    Reservation.UNTIL_ANNOTATION + " deletes the object when it expires");
+                    ReservationAnnotation.UNTIL_ANNOTATION + " deletes the object when it expires");
             checkDelete(write.caller(), write.key(), write.object());
         }
     }
 
-    private void require(ObjectWrite write, String verb, ResourceKey object, String why) {
-        permissions.require(
+    private void require(ObjectWrite write, String verb, ResourceKey object, String reason) {
+        rbacAuthorizer.require(
                 write.caller(),
-                Attempt.OnResource.of(verb, object.type(), object.namespace()).named(object.name()),
+                AccessRequest.Resource.of(verb, object.type(), object.namespace()).withName(object.name()),
                 write.key(),
-                why);
+                reason);
     }
 }

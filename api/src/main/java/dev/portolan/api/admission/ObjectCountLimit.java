@@ -1,6 +1,6 @@
 package dev.portolan.api.admission;
 
-import dev.portolan.api.kube.protocol.Cause;
+import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.Map;
@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * An admission check that caps the number of objects per namespace, for kinds that the leader processes on every reconciliation pass.
  */
-final class ObjectCountLimit implements Admission {
+final class ObjectCountLimit implements AdmissionCheck {
     private static final Map<ResourceType, Integer> MAX_PER_NAMESPACE =
             Map.of(
                     ResourceType.PLACEMENT_POLICIES,
@@ -23,12 +23,12 @@ final class ObjectCountLimit implements Admission {
         ResourceType type = input.kind().type();
         Integer max = MAX_PER_NAMESPACE.get(type);
         if (max == null
-                || input.old().isPresent()
-                || input.others().list(type, input.object().namespace()).size() < max) {
-            return Review.CLEAN;
+                || input.oldObject().isPresent()
+                || input.objectLister().list(type, input.object().namespace()).size() < max) {
+            return Review.ALLOWED;
         }
-        return Review.refused(
-                Cause.forbidden(
+        return Review.denied(
+                StatusCause.forbidden(
                         "metadata.namespace",
                         "a namespace holds at most %d %s; delete one or use another namespace"
                                 .formatted(max, type.plural())));

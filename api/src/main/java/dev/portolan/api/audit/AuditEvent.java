@@ -8,13 +8,13 @@ import com.fasterxml.jackson.databind.util.RawValue;
 
 import dev.portolan.api.audit.AuditPolicy.Level;
 import dev.portolan.api.audit.AuditPolicy.Stage;
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.verb.Bodies;
-import dev.portolan.api.security.Authentication;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.kube.verb.RequestBodyParser;
+import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 
@@ -36,16 +36,16 @@ import java.util.function.Supplier;
  * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage. Client-supplied strings and bodies are limited in size. Thread-safe.
  */
 final class AuditEvent implements RequestAudit {
-    private static final DateTimeFormatter MICROSECONDS =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
     private static final int MAX_BODY_BYTES = 256 * 1024;
     private static final int MAX_TEXT_CHARS = 1024;
     private static final int MAX_IMPERSONATED_GROUPS = 64;
-    private static final String TRUNCATED = "audit.k8s.io/truncated";
+    private static final String TRUNCATED_ANNOTATION = "audit.k8s.io/truncated";
 
-    private final RequestInfo info;
-    private final AuditPolicy.Detail detail;
-    private final Consumer<String> lines;
+    private final AuditAttributes info;
+    private final AuditPolicy.RequestConfig config;
+    private final Consumer<String> sink;
     private final InstantSource clock;
 
     // guarded by this
@@ -53,23 +53,23 @@ final class AuditEvent implements RequestAudit {
     private boolean completed;
 
     AuditEvent(
-            RequestInfo info,
-            AuditPolicy.Detail detail,
-            Consumer<String> lines,
+            AuditAttributes info,
+            AuditPolicy.RequestConfig config,
+            Consumer<String> sink,
             InstantSource clock) {
         this.info = info;
-        this.detail = detail;
-        this.lines = lines;
+        this.config = config;
+        this.sink = sink;
         this.clock = clock;
     }
 
-    synchronized void received(
-            AuditedRequest request, Optional<Identity> user, Authentication authentication) {
+    synchronized void onRequestReceived(
+            AuditedRequest request, Optional<UserIdentity> user, AuthenticationResult authentication) {
         String id = UUID.randomUUID().toString();
         request.onAuditId().accept(id);
         event.put("kind", "Event")
                 .put("apiVersion", "audit.k8s.io/v1")
-                .put("level", detail.level().name())
+                .put("level", config.level().name())
                 .put("auditID", id)
                 .putNull("stage");
         putText(event, "requestURI", request.uri());
@@ -81,51 +81,51 @@ final class AuditEvent implements RequestAudit {
                 .ifPresent(address -> sources.add(address.hostAddress()));
         putText(event, "userAgent", request.headers().get("user-agent"));
         info.resource().ifPresent(this::putObjectRef);
-        event.put("requestReceivedTimestamp", MICROSECONDS.format(clock.instant()));
-        if (authentication instanceof Authentication.Refused(String why)) {
-            annotate("authentication.portolan.dev/reason", why);
+        event.put("requestReceivedTimestamp", TIMESTAMP_FORMAT.format(clock.instant()));
+        if (authentication instanceof AuthenticationResult.Rejected(String reason)) {
+            annotate("authentication.portolan.dev/reason", reason);
             return;
         }
         emit(Stage.RequestReceived);
         String impersonated = request.headers().get("Impersonate-User");
         if (impersonated != null
                 && !impersonated.isBlank()
-                && authentication instanceof Authentication.Authenticated) {
+                && authentication instanceof AuthenticationResult.Authenticated) {
             List<String> groups =
                     request.headers().getAll("Impersonate-Group").stream().distinct().toList();
             if (groups.size() > MAX_IMPERSONATED_GROUPS) {
-                annotate(TRUNCATED, "true");
+                annotate(TRUNCATED_ANNOTATION, "true");
                 groups = groups.subList(0, MAX_IMPERSONATED_GROUPS);
             }
             putUser(
                     event.putObject("impersonatedUser"),
                     impersonated,
-                    new Identity(impersonated, groups).authenticated().groups());
+                    new UserIdentity(impersonated, groups).withAuthenticatedGroup().groups());
         }
     }
 
     @Override
-    public synchronized void body(ApiRequest request) {
-        if (detail.level() != Level.Metadata) {
+    public synchronized void recordRequestBody(ApiRequest request) {
+        if (config.level() != Level.Metadata) {
             putBody("requestObject", request.body(), () -> parseRequest(request));
         }
     }
 
     @Override
-    public synchronized void started() {
+    public synchronized void responseStarted() {
         putStatus(200);
         emit(Stage.ResponseStarted);
     }
 
     @Override
-    public synchronized void completed(Answer.Whole response) {
+    public synchronized void completed(ApiResponse.Buffered response) {
         if (completed) {
             return;
         }
         boolean failed = response.code() >= 400;
-        boolean creates = info.verb().equals("create");
-        JsonNode body = failed || creates ? parse(response.body()) : MissingNode.getInstance();
-        if (creates && event.get("objectRef") instanceof ObjectNode ref && !ref.has("name")) {
+        boolean isCreate = info.verb().equals("create");
+        JsonNode body = failed || isCreate ? parse(response.body()) : MissingNode.getInstance();
+        if (isCreate && event.get("objectRef") instanceof ObjectNode ref && !ref.has("name")) {
             putText(ref, "name", failed ? body.at("/details/name").asText() : createdName(body));
         }
         if (failed) {
@@ -137,7 +137,7 @@ final class AuditEvent implements RequestAudit {
                 putText(status, "message", body.path("message").asText());
             }
         }
-        if (detail.level() == Level.RequestResponse && response.code() != 401) {
+        if (config.level() == Level.RequestResponse && response.code() != 401) {
             putBody("responseObject", response.body(), () -> parse(response.body()));
         }
         completed(response.code());
@@ -169,14 +169,14 @@ final class AuditEvent implements RequestAudit {
             status.put("status", "Failure");
         }
         status.put("code", code);
-        if (code != 401 && code != 429 && code != CLIENT_LEFT) {
+        if (code != 401 && code != 429 && code != CLIENT_CLOSED_REQUEST) {
             annotate("authorization.k8s.io/decision", code == 403 ? "forbid" : "allow");
         }
     }
 
     private void putUser(ObjectNode userInfo, String name, List<String> groups) {
         putText(userInfo, "username", name);
-        groups.forEach(group -> userInfo.withArrayProperty("groups").add(bounded(group)));
+        groups.forEach(group -> userInfo.withArrayProperty("groups").add(truncate(group)));
     }
 
     private void putObjectRef(RequestPath.Resource resource) {
@@ -195,10 +195,10 @@ final class AuditEvent implements RequestAudit {
         }
         JsonNode body = bytes.length > MAX_BODY_BYTES ? MissingNode.getInstance() : parser.get();
         if (!body.isContainerNode()) {
-            annotate(TRUNCATED, "true");
+            annotate(TRUNCATED_ANNOTATION, "true");
             return;
         }
-        if (detail.omitManagedFields()) {
+        if (config.omitManagedFields()) {
             removeManagedFields(body);
             body.path("items").forEach(AuditEvent::removeManagedFields);
         }
@@ -219,9 +219,9 @@ final class AuditEvent implements RequestAudit {
     private static JsonNode parseRequest(ApiRequest request) {
         try {
             if (request.contentType().contains("apply-patch")) {
-                return Bodies.yamlObject(request.body());
+                return RequestBodyParser.parseYamlObject(request.body());
             }
-            return request.method().equals("PATCH") ? Bodies.json(request) : Bodies.object(request);
+            return request.method().equals("PATCH") ? RequestBodyParser.parseJson(request) : RequestBodyParser.parseObject(request);
         } catch (ApiException e) {
             return MissingNode.getInstance();
         }
@@ -242,23 +242,23 @@ final class AuditEvent implements RequestAudit {
 
     private void putText(ObjectNode target, String field, @Nullable String text) {
         if (text != null && !text.isEmpty()) {
-            target.put(field, bounded(text));
+            target.put(field, truncate(text));
         }
     }
 
-    private String bounded(String text) {
+    private String truncate(String text) {
         if (text.length() <= MAX_TEXT_CHARS) {
             return text;
         }
-        annotate(TRUNCATED, "true");
+        annotate(TRUNCATED_ANNOTATION, "true");
         return text.substring(0, MAX_TEXT_CHARS);
     }
 
     private void emit(Stage stage) {
-        if (!detail.omitStages().contains(stage)) {
-            lines.accept(
+        if (!config.omitStages().contains(stage)) {
+            sink.accept(
                     event.put("stage", stage.name())
-                            .put("stageTimestamp", MICROSECONDS.format(clock.instant()))
+                            .put("stageTimestamp", TIMESTAMP_FORMAT.format(clock.instant()))
                             .toString());
         }
     }

@@ -1,7 +1,7 @@
 package dev.portolan.api.audit;
 
-import dev.portolan.api.security.Authentication;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.http.HttpServerRequest;
 
@@ -15,13 +15,13 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface AuditLog {
-    AuditLog OFF = (_, _) -> RequestAudit.NONE;
+    AuditLog DISABLED = (_, _) -> RequestAudit.NONE;
 
     /**
      * Starts a record and sets the response header {@code Audit-Id}. Call it on the request's event
      * loop.
      */
-    default RequestAudit begin(HttpServerRequest request, Authentication authentication) {
+    default RequestAudit begin(HttpServerRequest request, AuthenticationResult authentication) {
         return begin(
                 new AuditedRequest(
                         request.method().name(),
@@ -34,29 +34,29 @@ public interface AuditLog {
     }
 
     /** Starts a record, on any thread. */
-    RequestAudit begin(AuditedRequest request, Authentication authentication);
+    RequestAudit begin(AuditedRequest request, AuthenticationResult authentication);
 
     /**
      * Returns a log that follows a policy.
      *
-     * @param lines receives each event as one line of JSON; must not block
+     * @param sink receives each event as one line of JSON; must not block
      */
-    static AuditLog of(AuditPolicy policy, Consumer<String> lines, InstantSource clock) {
+    static AuditLog of(AuditPolicy policy, Consumer<String> sink, InstantSource clock) {
         return (request, authentication) -> {
-            Optional<Identity> user =
+            Optional<UserIdentity> user =
                     switch (authentication) {
-                        case Authentication.Authenticated(Identity identity) ->
+                        case AuthenticationResult.Authenticated(UserIdentity identity) ->
                                 Optional.of(identity);
-                        case Authentication.Anonymous _ -> Optional.of(Identity.ANONYMOUS);
-                        case Authentication.Refused _ -> Optional.empty();
+                        case AuthenticationResult.Anonymous _ -> Optional.of(UserIdentity.ANONYMOUS);
+                        case AuthenticationResult.Rejected _ -> Optional.empty();
                     };
-            RequestInfo info = RequestInfo.of(request);
-            AuditPolicy.Detail detail = policy.detailOf(user, info);
-            if (detail.level() == AuditPolicy.Level.None) {
+            AuditAttributes info = AuditAttributes.of(request);
+            AuditPolicy.RequestConfig config = policy.evaluate(user, info);
+            if (config.level() == AuditPolicy.Level.None) {
                 return RequestAudit.NONE;
             }
-            var event = new AuditEvent(info, detail, lines, clock);
-            event.received(request, user, authentication);
+            var event = new AuditEvent(info, config, sink, clock);
+            event.onRequestReceived(request, user, authentication);
             return event;
         };
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.ResourceType;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class AuditPolicy {
     /**
  * The audit settings that the policy selects for one request.
  */
-    record Detail(Level level, List<Stage> omitStages, boolean omitManagedFields) {}
+    record RequestConfig(Level level, List<Stage> omitStages, boolean omitManagedFields) {}
 
     record PolicyFile(
             String apiVersion,
@@ -58,13 +58,13 @@ public final class AuditPolicy {
             boolean omitManagedFields) {}
 
     record GroupResources(String group, List<String> resources, List<String> resourceNames) {
-        boolean matches(RequestPath.Resource at) {
+        boolean matches(RequestPath.Resource resource) {
             String combined =
-                    at.subresource().isEmpty() ? at.plural() : at.plural() + "/" + at.subresource();
-            return group.equals(at.group())
-                    && allows(resourceNames, at.name())
-                    && Stream.of(combined, "*", at.plural() + "/*", "*/" + at.subresource())
-                            .anyMatch(pattern -> allows(resources, pattern));
+                    resource.subresource().isEmpty() ? resource.plural() : resource.plural() + "/" + resource.subresource();
+            return group.equals(resource.group())
+                    && isEmptyOrContains(resourceNames, resource.name())
+                    && Stream.of(combined, "*", resource.plural() + "/*", "*/" + resource.subresource())
+                            .anyMatch(pattern -> isEmptyOrContains(resources, pattern));
         }
     }
 
@@ -88,21 +88,21 @@ public final class AuditPolicy {
                     "nonResourceURLs must begin with / and may have * only at the end");
         }
 
-        boolean matches(Optional<Identity> user, RequestInfo request) {
-            if (!allows(users, user.map(Identity::user).orElse(""))
-                    || !allows(verbs, request.verb())
+        boolean matches(Optional<UserIdentity> user, AuditAttributes request) {
+            if (!isEmptyOrContains(users, user.map(UserIdentity::user).orElse(""))
+                    || !isEmptyOrContains(verbs, request.verb())
                     || (!userGroups.isEmpty()
                             && Collections.disjoint(
-                                    userGroups, user.map(Identity::groups).orElse(List.of())))) {
+                                    userGroups, user.map(UserIdentity::groups).orElse(List.of())))) {
                 return false;
             }
             if (!resources.isEmpty() || !namespaces.isEmpty()) {
-                return allows(namespaces, request.namespace())
+                return isEmptyOrContains(namespaces, request.namespace())
                         && request.resource()
-                                .filter(at ->
+                                .filter(resource ->
                                         resources.isEmpty()
                                                 || resources.stream()
-                                                        .anyMatch(group -> group.matches(at)))
+                                                        .anyMatch(group -> group.matches(resource)))
                                 .isPresent();
             }
             return nonResourceURLs.isEmpty()
@@ -115,7 +115,7 @@ public final class AuditPolicy {
                                                     : request.path().equals(url)));
         }
 
-        Level levelFor(RequestInfo request) {
+        Level levelFor(AuditAttributes request) {
             boolean namesSecrets =
                     resources.stream()
                             .anyMatch(group ->
@@ -153,7 +153,7 @@ public final class AuditPolicy {
  * Parses a policy. Unknown fields are rejected, because a misspelled field would widen its rule.
  * @throws IllegalArgumentException naming the source and the error
  */
-    public static AuditPolicy parse(String where, String yaml) {
+    public static AuditPolicy parse(String sourceName, String yaml) {
         var mapper = new YAMLMapper();
         for (Class<?> type : List.of(List.class, String.class)) {
             mapper.configOverride(type)
@@ -166,12 +166,12 @@ public final class AuditPolicy {
                             && file.apiVersion().equals("audit.k8s.io/v1")
                             && file.kind().equals("Policy")
                             && !file.rules().isEmpty(),
-                    where + ": must be an audit.k8s.io/v1 Policy with at least one rule");
+                    sourceName + ": must be an audit.k8s.io/v1 Policy with at least one rule");
             return new AuditPolicy(file);
         } catch (JsonProcessingException e) {
             String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
             throw new IllegalArgumentException(
-                    where
+                    sourceName
                             + line
                             + ": "
                             + (e.getCause() instanceof IllegalArgumentException rule
@@ -181,10 +181,10 @@ public final class AuditPolicy {
         }
     }
 
-    Detail detailOf(Optional<Identity> user, RequestInfo request) {
+    RequestConfig evaluate(Optional<UserIdentity> user, AuditAttributes request) {
         for (PolicyRule rule : file.rules()) {
             if (rule.matches(user, request)) {
-                return new Detail(
+                return new RequestConfig(
                         rule.levelFor(request),
                         Stream.concat(file.omitStages().stream(), rule.omitStages().stream())
                                 .toList(),
@@ -192,10 +192,10 @@ public final class AuditPolicy {
                                 rule.omitManagedFields(), file.omitManagedFields()));
             }
         }
-        return new Detail(Level.None, List.of(), false);
+        return new RequestConfig(Level.None, List.of(), false);
     }
 
-    private static boolean allows(List<String> values, String value) {
+    private static boolean isEmptyOrContains(List<String> values, String value) {
         return values.isEmpty() || values.contains(value);
     }
 

@@ -1,6 +1,6 @@
 package dev.portolan.api.audit;
 
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
 
 /** The audit record of one request in progress. Thread-safe; only the first completion counts. */
@@ -11,18 +11,18 @@ public interface RequestAudit {
     /**
  * The status that is logged if the client disconnects before the response.
  */
-    int CLIENT_LEFT = 499;
+    int CLIENT_CLOSED_REQUEST = 499;
 
     /**
  * Records the request body. May parse it, so do not call this on an event loop.
  */
-    default void body(ApiRequest request) {}
+    default void recordRequestBody(ApiRequest request) {}
 
     /** Logs the start of a long-running response. */
-    default void started() {}
+    default void responseStarted() {}
 
     /** Logs the end of the request, with the response. */
-    default void completed(Answer.Whole response) {}
+    default void completed(ApiResponse.Buffered response) {}
 
     /**
      * Logs the end of a request whose response is not recorded, with its HTTP status or the

@@ -1,6 +1,6 @@
 package dev.portolan.api.flow;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -78,13 +78,13 @@ public final class ClientConnection {
  * Counts a request as open until {@link #endRequest}. Call this on the event loop.
  * @return false if the user has too many connections, in which case call {@link #abort}
  */
-    public boolean beginRequest(Identity caller) {
+    public boolean beginRequest(UserIdentity caller) {
         openRequests.incrementAndGet();
         idleChecks = 0;
-        if (authenticated || caller.equals(Identity.ANONYMOUS)) {
+        if (authenticated || caller.equals(UserIdentity.ANONYMOUS)) {
             return true;
         }
-        if (!caller.groups().contains(Identity.ADMINISTRATORS)) {
+        if (!caller.groups().contains(UserIdentity.ADMINISTRATORS)) {
             if (!limits.tryAdd(caller.user())) {
                 return false;
             }

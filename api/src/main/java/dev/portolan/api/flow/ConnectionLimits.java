@@ -22,12 +22,12 @@ public final class ConnectionLimits {
     // guarded by this
     private final Map<String, Set<ClientConnection>> anonymousByAddress = new HashMap<>();
     private final Map<String, UserShare> byUser = new HashMap<>();
-    private final AtomicLong authenticated = new AtomicLong();
-    private int anonymous;
+    private final AtomicLong authenticatedCount = new AtomicLong();
+    private int anonymousCount;
 
     /** Returns the TLS engine that a server must use for its connections to be counted. */
     public SSLEngineOptions tlsEngine() {
-        return new AcceptHook(channel ->
+        return new TlsAcceptHook(channel ->
                 accept(
                         channel,
                         channel.remoteAddress() instanceof InetSocketAddress remote
@@ -36,7 +36,7 @@ public final class ConnectionLimits {
     }
 
     synchronized ClientConnection accept(Channel channel, String address) {
-        if (anonymous >= MAX_ANONYMOUS) {
+        if (anonymousCount >= MAX_ANONYMOUS) {
             ClientConnection oldest =
                     Collections.max(anonymousByAddress.values(), Comparator.comparingInt(Set::size))
                             .iterator()
@@ -46,23 +46,23 @@ public final class ConnectionLimits {
         }
         var connection = new ClientConnection(this, channel, address);
         anonymousByAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(connection);
-        anonymous++;
+        anonymousCount++;
         connection.start();
         return connection;
     }
 
     synchronized void removeAnonymous(ClientConnection connection) {
-        Set<ClientConnection> neighbours = anonymousByAddress.get(connection.address());
-        if (neighbours != null && neighbours.remove(connection)) {
-            anonymous--;
-            if (neighbours.isEmpty()) {
+        Set<ClientConnection> sameAddress = anonymousByAddress.get(connection.address());
+        if (sameAddress != null && sameAddress.remove(connection)) {
+            anonymousCount--;
+            if (sameAddress.isEmpty()) {
                 anonymousByAddress.remove(connection.address());
             }
         }
     }
 
     synchronized boolean tryAdd(String user) {
-        return byUser.computeIfAbsent(user, _ -> new UserShare(MAX_PER_USER, authenticated))
+        return byUser.computeIfAbsent(user, _ -> new UserShare(MAX_PER_USER, authenticatedCount))
                 .tryAdd(1);
     }
 

@@ -16,25 +16,25 @@ final class CpuBudget {
     private final long refillNanos;
 
     /** The time at which the balance is, or was, zero. */
-    private long zeroAt;
+    private long zeroBalanceAtNanos;
 
-    CpuBudget(UserLimits limits, long now) {
+    CpuBudget(UserLimits limits, long nowNanos) {
         cores = limits.cpuPerSecond().toNanos() / 1e9;
         refillNanos = (long) (limits.cpuBurst().toNanos() / cores);
-        zeroAt = now - refillNanos;
+        zeroBalanceAtNanos = nowNanos - refillNanos;
     }
 
-    void charge(long cpuNanos, long now) {
-        long delay = Math.max(zeroAt - now, -refillNanos) + (long) (cpuNanos / cores);
-        zeroAt = now + Math.min(delay, MAX_DELAY_NANOS);
+    void charge(long cpuNanos, long nowNanos) {
+        long delayNanos = Math.max(zeroBalanceAtNanos - nowNanos, -refillNanos) + (long) (cpuNanos / cores);
+        zeroBalanceAtNanos = nowNanos + Math.min(delayNanos, MAX_DELAY_NANOS);
     }
 
     /** Returns the time until the debt is paid, or zero without debt. */
-    long delayNanos(long now) {
-        return Math.max(0, zeroAt - now);
+    long delayNanos(long nowNanos) {
+        return Math.max(0, zeroBalanceAtNanos - nowNanos);
     }
 
-    boolean isFull(long now) {
-        return now - zeroAt >= refillNanos;
+    boolean isFull(long nowNanos) {
+        return nowNanos - zeroBalanceAtNanos >= refillNanos;
     }
 }

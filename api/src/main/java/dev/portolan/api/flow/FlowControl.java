@@ -1,6 +1,6 @@
 package dev.portolan.api.flow;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -12,29 +12,29 @@ import java.util.concurrent.Executors;
  * Per-user flow control, which divides a node's resources among users by the cost of their requests. A user who exceeds a limit is first delayed and then rejected. Members of {@code system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node. Thread-safe.
  */
 public final class FlowControl {
-    private static final int FIRST_SWEEP = 1024;
+    private static final int MIN_SWEEP_THRESHOLD = 1024;
 
     private final UserLimits limits;
-    private final UserAccount.Totals totals = new UserAccount.Totals();
-    private final UserAccount.Totals anonymousTotals = new UserAccount.Totals();
-    private final UserAccount administrators;
+    private final UserFlowAccount.Totals totals = new UserFlowAccount.Totals();
+    private final UserFlowAccount.Totals anonymousTotals = new UserFlowAccount.Totals();
+    private final UserFlowAccount administrators;
 
     /**
      * Platform threads, because the kernel preempts them and measures their CPU time. Two busy
      * virtual threads would stop all others on two cores. Idle threads end by themselves.
      */
-    private final ExecutorService threads =
+    private final ExecutorService executor =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().daemon().name("api-user-", 0).factory());
 
     // guarded by this
-    private final Map<String, UserAccount> accounts = new HashMap<>();
-    private int sweepAt = FIRST_SWEEP;
+    private final Map<String, UserFlowAccount> accounts = new HashMap<>();
+    private int sweepThreshold = MIN_SWEEP_THRESHOLD;
 
     public FlowControl(UserLimits limits) {
         this.limits = limits;
         administrators =
-                new UserAccount(Identity.ADMINISTRATORS, true, limits, new UserAccount.Totals());
+                new UserFlowAccount(UserIdentity.ADMINISTRATORS, true, limits, new UserFlowAccount.Totals());
     }
 
     /**
@@ -43,24 +43,24 @@ public final class FlowControl {
  * @param address the client's IP address; each anonymous address counts as a separate user, so that a flood does not fail health probes
  * @return a permit, or empty if the caller is at the hard limit of open requests, where even an error response costs too much
  */
-    public synchronized Optional<RequestPermit> open(Identity caller, String address) {
-        UserAccount account = account(caller, address);
+    public synchronized Optional<RequestPermit> open(UserIdentity caller, String address) {
+        UserFlowAccount account = accountFor(caller, address);
         return account.requests.tryAdd(1)
-                ? Optional.of(new RequestPermit(account, limits.maxWait(), threads))
+                ? Optional.of(new RequestPermit(account, limits.maxWait(), executor))
                 : Optional.empty();
     }
 
-    private UserAccount account(Identity caller, String address) {
-        if (caller.groups().contains(Identity.ADMINISTRATORS)) {
+    private UserFlowAccount accountFor(UserIdentity caller, String address) {
+        if (caller.groups().contains(UserIdentity.ADMINISTRATORS)) {
             return administrators;
         }
-        if (accounts.size() >= sweepAt) {
-            accounts.values().removeIf(UserAccount::isIdle);
-            sweepAt = Math.max(FIRST_SWEEP, 2 * accounts.size());
+        if (accounts.size() >= sweepThreshold) {
+            accounts.values().removeIf(UserFlowAccount::isIdle);
+            sweepThreshold = Math.max(MIN_SWEEP_THRESHOLD, 2 * accounts.size());
         }
-        boolean anonymous = caller.equals(Identity.ANONYMOUS);
+        boolean anonymous = caller.equals(UserIdentity.ANONYMOUS);
         return accounts.computeIfAbsent(
                 anonymous ? caller.user() + " at " + address : caller.user(),
-                name -> new UserAccount(name, false, limits, anonymous ? anonymousTotals : totals));
+                name -> new UserFlowAccount(name, false, limits, anonymous ? anonymousTotals : totals));
     }
 }

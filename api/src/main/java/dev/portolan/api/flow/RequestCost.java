@@ -41,7 +41,7 @@ static final long NANOS_PER_SOCKET_WRITE = 30_000;
 
     private static final long LARGE_OBJECT_BYTES = 128 * 1024;
 
-    private static final ScopedValue<UserAccount> PAYER = ScopedValue.newInstance();
+    private static final ScopedValue<UserFlowAccount> CURRENT_ACCOUNT = ScopedValue.newInstance();
 
     private RequestCost() {}
 
@@ -49,44 +49,44 @@ static final long NANOS_PER_SOCKET_WRITE = 30_000;
  * Charges for a store write. Evaluates {@code bytes} only if there is a user to charge.
  */
     public static void chargeWrite(LongSupplier bytes) {
-        if (PAYER.isBound()) {
-            PAYER.get().charge(NANOS_PER_WRITE + NANOS_PER_STORED_BYTE * bytes.getAsLong());
+        if (CURRENT_ACCOUNT.isBound()) {
+            CURRENT_ACCOUNT.get().charge(NANOS_PER_WRITE + NANOS_PER_STORED_BYTE * bytes.getAsLong());
         }
     }
 
     /**
  * Takes the user's large-object lock for the rest of the request if the object is large. Updating an object needs up to a hundred times its size in memory, so each user updates one at a time.
  */
-    public static void awaitTurnFor(LongSupplier objectBytes) {
-        if (PAYER.isBound()
-                && !PAYER.get().largeObject.isHeldByCurrentThread()
+    public static void lockIfLargeObject(LongSupplier objectBytes) {
+        if (CURRENT_ACCOUNT.isBound()
+                && !CURRENT_ACCOUNT.get().largeObjectLock.isHeldByCurrentThread()
                 && objectBytes.getAsLong() > LARGE_OBJECT_BYTES) {
-            PAYER.get().largeObject.lock();
+            CURRENT_ACCOUNT.get().largeObjectLock.lock();
         }
     }
 
     /** Makes a call that waits for work on another thread, and charges the elapsed time. */
-    public static <T> T delegated(Supplier<T> call) {
-        long start = System.nanoTime();
+    public static <T> T chargeElapsedTime(Supplier<T> call) {
+        long startNanos = System.nanoTime();
         try {
             return call.get();
         } finally {
-            if (PAYER.isBound()) {
-                PAYER.get().charge(Math.min(System.nanoTime() - start, MAX_DELEGATED_NANOS));
+            if (CURRENT_ACCOUNT.isBound()) {
+                CURRENT_ACCOUNT.get().charge(Math.min(System.nanoTime() - startNanos, MAX_DELEGATED_NANOS));
             }
         }
     }
 
     /** Runs work on the current platform thread, and charges its CPU time. */
-    static <T> T measured(UserAccount payer, Supplier<T> work) {
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long start = threads.getCurrentThreadCpuTime();
+    static <T> T chargeCpuTime(UserFlowAccount account, Supplier<T> work) {
+        ThreadMXBean threadBean = ManagementFactory.getThreadMXBean();
+        long startNanos = threadBean.getCurrentThreadCpuTime();
         try {
-            return ScopedValue.where(PAYER, payer).call(work::get);
+            return ScopedValue.where(CURRENT_ACCOUNT, account).call(work::get);
         } finally {
-            payer.charge(threads.getCurrentThreadCpuTime() - start);
-            if (payer.largeObject.isHeldByCurrentThread()) {
-                payer.largeObject.unlock();
+            account.charge(threadBean.getCurrentThreadCpuTime() - startNanos);
+            if (account.largeObjectLock.isHeldByCurrentThread()) {
+                account.largeObjectLock.unlock();
             }
         }
     }

@@ -22,19 +22,19 @@ public final class RequestPermit implements AutoCloseable {
     /** Queue entries, promises and frame headers of one pending write. */
     private static final int WRITE_OVERHEAD_BYTES = 512;
 
-    private final UserAccount account;
+    private final UserFlowAccount account;
     private final long maxWaitNanos;
-    private final ExecutorService threads;
+    private final ExecutorService executor;
 
     // guarded by this
     private long bodyBytes;
     private boolean isWatch;
     private boolean closed;
 
-    RequestPermit(UserAccount account, Duration maxWait, ExecutorService threads) {
+    RequestPermit(UserFlowAccount account, Duration maxWait, ExecutorService executor) {
         this.account = account;
         this.maxWaitNanos = maxWait.toNanos();
-        this.threads = threads;
+        this.executor = executor;
     }
 
     /**
@@ -42,19 +42,19 @@ public final class RequestPermit implements AutoCloseable {
  */
     public void admit() {
         if (account.requests.isOverHalf()) {
-            throw account.refusal("has too many open requests");
+            throw account.throttled("has too many open requests");
         }
         var _ = account.cpuDelayNanos(System.nanoTime() + maxWaitNanos);
         account.charge(RequestCost.NANOS_PER_REQUEST);
     }
 
     /** Reserves memory for input until the permit is closed. */
-    public synchronized void receive(long bytes) {
+    public synchronized void reserveInput(long bytes) {
         if (closed) {
             return;
         }
         if (!account.bodyBytes.tryAdd(bytes)) {
-            throw account.refusal("has too many bytes of request bodies in flight");
+            throw account.throttled("has too many bytes of request bodies in flight");
         }
         bodyBytes += bytes;
         account.charge(bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
@@ -67,7 +67,7 @@ public final class RequestPermit implements AutoCloseable {
         }
         account.charge(RequestCost.NANOS_PER_WATCH);
 if (!account.watches.tryAdd(1)) {
-            throw account.refusal("has too many open watches");
+            throw account.throttled("has too many open watches");
         }
         isWatch = true;
         account.requests.add(-1);
@@ -80,47 +80,47 @@ if (!account.watches.tryAdd(1)) {
         if (account.isAdministrator) {
             return work.get();
         }
-        long deadline = System.nanoTime() + maxWaitNanos;
-        acquire(account.seats, deadline);
+        long deadlineNanos = System.nanoTime() + maxWaitNanos;
+        acquire(account.seats, deadlineNanos);
         try {
-            account.awaitTurn(false, deadline);
-            return join(threads.submit(() -> RequestCost.measured(account, work)));
+            account.awaitCapacity(false, deadlineNanos);
+            return join(executor.submit(() -> RequestCost.chargeCpuTime(account, work)));
         } finally {
             account.seats.release();
         }
     }
 
     /**
- * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The chunk is already counted by {@link #buffered} on return.
+ * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The chunk is already counted by {@link #reserveOutput} on return.
  * @param encoder must not block; returns empty if there is nothing to send
  * @param size returns the size of a chunk in bytes
  */
     public <T> Optional<T> encode(Supplier<Optional<T>> encoder, ToIntFunction<T> size)
             throws InterruptedException {
-        long deadline = System.nanoTime() + maxWaitNanos * STREAM_WAIT_FACTOR;
+        long deadlineNanos = System.nanoTime() + maxWaitNanos * STREAM_WAIT_FACTOR;
         if (account.isAdministrator) {
-            return encodeInTurn(encoder, size, deadline);
+            return awaitCapacityAndEncode(encoder, size, deadlineNanos);
         }
-        acquire(account.encoder, deadline);
+        acquire(account.encoderSlot, deadlineNanos);
         try {
-            return encodeInTurn(encoder, size, deadline);
+            return awaitCapacityAndEncode(encoder, size, deadlineNanos);
         } finally {
-            account.encoder.release();
+            account.encoderSlot.release();
             // Yield: virtual threads are not preempted, and a watch that filters out all events
             // never blocks.
             Thread.sleep(Duration.ZERO);
         }
     }
 
-    /** Counts output as unread until {@link #flushed}, even if the permit is closed before. */
-    public void buffered(int bytes) {
+    /** Counts output as unread until {@link #releaseOutput}, even if the permit is closed before. */
+    public void reserveOutput(int bytes) {
         account.outputBytes.add((long) bytes + WRITE_OVERHEAD_BYTES);
         account.charge(
                 RequestCost.NANOS_PER_SOCKET_WRITE + bytes * RequestCost.NANOS_PER_NETWORK_BYTE);
     }
 
     /** Releases output that was written or dropped. */
-    public void flushed(int bytes) {
+    public void releaseOutput(int bytes) {
         account.releaseOutput((long) bytes + WRITE_OVERHEAD_BYTES);
     }
 
@@ -134,20 +134,20 @@ if (!account.watches.tryAdd(1)) {
         }
     }
 
-    private <T> Optional<T> encodeInTurn(
-            Supplier<Optional<T>> encoder, ToIntFunction<T> size, long deadline)
+    private <T> Optional<T> awaitCapacityAndEncode(
+            Supplier<Optional<T>> encoder, ToIntFunction<T> size, long deadlineNanos)
             throws InterruptedException {
-        account.awaitTurn(true, deadline);
-        long start = System.nanoTime();
-        Optional<T> part = encoder.get();
-        account.charge(System.nanoTime() - start);
-        part.ifPresent(encoded -> buffered(size.applyAsInt(encoded)));
-        return part;
+        account.awaitCapacity(true, deadlineNanos);
+        long startNanos = System.nanoTime();
+        Optional<T> chunk = encoder.get();
+        account.charge(System.nanoTime() - startNanos);
+        chunk.ifPresent(encoded -> reserveOutput(size.applyAsInt(encoded)));
+        return chunk;
     }
 
-    private void acquire(Semaphore turn, long deadline) throws InterruptedException {
-        if (!turn.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw account.refusal("has too much work queued");
+    private void acquire(Semaphore semaphore, long deadlineNanos) throws InterruptedException {
+        if (!semaphore.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw account.throttled("has too much work queued");
         }
     }
 

@@ -9,7 +9,7 @@ public final class ThrottledException extends RuntimeException {
     /**
  * The delay before a rejection is sent, which slows down clients that retry immediately.
  */
-    public static final Duration ANSWER_DELAY = Duration.ofSeconds(1);
+    public static final Duration RESPONSE_DELAY = Duration.ofSeconds(1);
 
     private static final long serialVersionUID = 1L;
 

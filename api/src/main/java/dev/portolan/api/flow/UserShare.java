@@ -9,12 +9,12 @@ final class UserShare {
     /**
  * Usage up to the per-user limit divided by this number is exempt from the total limit.
  */
-    private static final int RESERVED_FRACTION = 64;
+    private static final int GUARANTEED_SHARE_DIVISOR = 64;
 
     /**
  * The total limit for all users, as a multiple of the per-user limit.
  */
-    private static final int FULL_SHARES = 6;
+    private static final int TOTAL_LIMIT_FACTOR = 6;
 
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong total;
@@ -37,10 +37,10 @@ final class UserShare {
     }
 
     boolean fits(long amount) {
-        long wanted = used.get() + amount;
-        return wanted <= limit
-                && (wanted <= limit / RESERVED_FRACTION
-                        || total.get() + amount <= limit * FULL_SHARES);
+        long newUsage = used.get() + amount;
+        return newUsage <= limit
+                && (newUsage <= limit / GUARANTEED_SHARE_DIVISOR
+                        || total.get() + amount <= limit * TOTAL_LIMIT_FACTOR);
     }
 
     /**

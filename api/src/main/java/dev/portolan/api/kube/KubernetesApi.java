@@ -1,24 +1,24 @@
 package dev.portolan.api.kube;
 
 import dev.portolan.api.access.Impersonation;
-import dev.portolan.api.access.Permissions;
-import dev.portolan.api.kube.discovery.SelfDescription;
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.Failure;
-import dev.portolan.api.kube.protocol.Failures;
-import dev.portolan.api.kube.protocol.RawRoute;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.NonResourceRoute;
 import dev.portolan.api.kube.protocol.RequestPath;
-import dev.portolan.api.kube.review.Reviews;
-import dev.portolan.api.kube.verb.ObjectVerbs;
-import dev.portolan.api.kube.verb.Target;
-import dev.portolan.api.kube.watch.Watches;
+import dev.portolan.api.kube.review.AccessReviewHandler;
+import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.security.Identity;
-import dev.portolan.model.access.Attempt;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -44,19 +44,19 @@ public final class KubernetesApi {
     /**
  * Paths that need no authentication.
  */
-    private static final Set<String> OPEN_PATHS =
+    private static final Set<String> ANONYMOUS_PATHS =
             Set.of("/version", "/healthz", "/livez", "/readyz");
 
-    private static final ResourceKey PROBE = ResourceKey.of(ResourceType.NAMESPACES, "default");
+    private static final ResourceKey READINESS_PROBE_KEY = ResourceKey.of(ResourceType.NAMESPACES, "default");
 
     private final KindRegistry kinds;
     private final ResourceStore store;
-    private final SelfDescription description;
-    private final ObjectVerbs verbs;
-    private final Watches watches;
-    private final List<RawRoute> routes;
-    private final Permissions permissions;
-    private final Reviews reviews;
+    private final ApiDiscoveryHandler discovery;
+    private final VerbDispatcher dispatcher;
+    private final WatchHandler watchHandler;
+    private final List<NonResourceRoute> routes;
+    private final RbacAuthorizer rbacAuthorizer;
+    private final AccessReviewHandler accessReviewHandler;
 
     /**
  * Creates the router.
@@ -65,21 +65,21 @@ public final class KubernetesApi {
     public KubernetesApi(
             KindRegistry kinds,
             ResourceStore store,
-            SelfDescription description,
-            ObjectVerbs verbs,
-            Watches watches,
-            List<RawRoute> routes) {
+            ApiDiscoveryHandler discovery,
+            VerbDispatcher dispatcher,
+            WatchHandler watchHandler,
+            List<NonResourceRoute> routes) {
         this.kinds = kinds;
         this.store = store;
-        this.description = description;
-        this.verbs = verbs;
-        this.watches = watches;
-        this.permissions = Permissions.in(store);
-        this.reviews = new Reviews(permissions);
+        this.discovery = discovery;
+        this.dispatcher = dispatcher;
+        this.watchHandler = watchHandler;
+        this.rbacAuthorizer = RbacAuthorizer.backedBy(store);
+        this.accessReviewHandler = new AccessReviewHandler(rbacAuthorizer);
         this.routes =
                 routes.stream()
                         .sorted(
-                                Comparator.comparingInt((RawRoute route) -> route.prefix().length())
+                                Comparator.comparingInt((NonResourceRoute route) -> route.prefix().length())
                                         .reversed())
                         .toList();
     }
@@ -87,127 +87,127 @@ public final class KubernetesApi {
     /**
  * Handles a request. Errors are returned as Status responses, not thrown.
  */
-    public Answer handle(ApiRequest request) {
+    public ApiResponse handle(ApiRequest request) {
         return handle(request, Optional.empty());
     }
 
     /**
  * Handles a request that may impersonate another user.
- * @param acting the identity from the {@code Impersonate-*} headers, if any
+ * @param impersonated the identity from the {@code Impersonate-*} headers, if any
  */
-    public Answer handle(ApiRequest request, Optional<Identity> acting) {
+    public ApiResponse handle(ApiRequest request, Optional<UserIdentity> impersonated) {
         try {
-            if (acting.isEmpty()) {
+            if (impersonated.isEmpty()) {
                 return route(request);
             }
-            Impersonation.require(permissions, request.caller(), acting.get());
-            return route(request.by(acting.get().authenticated()));
+            Impersonation.authorize(rbacAuthorizer, request.caller(), impersonated.get());
+            return route(request.withCaller(impersonated.get().withAuthenticatedGroup()));
         } catch (ApiException e) {
-            return e.failure().toAnswer();
+            return e.status().toResponse();
         } catch (StoreException e) {
-            return Failures.of(e).toAnswer();
+            return ApiErrors.fromStoreException(e).toResponse();
         } catch (RuntimeException e) {
             LOG.error(
                     "event=request_failed method={} path={}", request.method(), request.path(), e);
-            return Failures.internal("see the server's log").toAnswer();
+            return ApiErrors.internal("see the server's log").toResponse();
         }
     }
 
-    private Answer route(ApiRequest request) {
+    private ApiResponse route(ApiRequest request) {
         String path = request.path();
-        if (request.caller().equals(Identity.ANONYMOUS) && !OPEN_PATHS.contains(path)) {
-            throw Failures.unauthorized();
+        if (request.caller().equals(UserIdentity.ANONYMOUS) && !ANONYMOUS_PATHS.contains(path)) {
+            throw ApiErrors.unauthorized();
         }
-        for (RawRoute route : routes) {
+        for (NonResourceRoute route : routes) {
             if (path.startsWith(route.prefix())) {
-                permissions.require(
+                rbacAuthorizer.require(
                         request.caller(),
-                        new Attempt.OnPath(request.method().toLowerCase(Locale.ROOT), path));
+                        new AccessRequest.NonResource(request.method().toLowerCase(Locale.ROOT), path));
                 return route.handler().handle(request);
             }
         }
         return switch (path) {
-            case "/version" -> description.version();
-            case "/healthz", "/livez" -> Answer.text(200, "ok");
+            case "/version" -> discovery.version();
+            case "/healthz", "/livez" -> ApiResponse.text(200, "ok");
             case "/readyz" -> readiness();
             default -> {
                 if (path.startsWith("/openapi/")) {
-                    yield description.openApi(request);
+                    yield discovery.openApi(request);
                 }
-                yield route(RequestPath.parse(path).orElseThrow(Failures::noSuchPath), request);
+                yield route(RequestPath.parse(path).orElseThrow(ApiErrors::pathNotFound), request);
             }
         };
     }
 
-    private Answer route(RequestPath path, ApiRequest request) {
+    private ApiResponse route(RequestPath path, ApiRequest request) {
         return switch (path) {
-            case RequestPath.CoreVersions ignored -> description.root(true, request);
-            case RequestPath.Groups ignored -> description.root(false, request);
-            case RequestPath.Group(String group) -> description.group(group);
+            case RequestPath.CoreVersions ignored -> discovery.root(true, request);
+            case RequestPath.Groups ignored -> discovery.root(false, request);
+            case RequestPath.Group(String group) -> discovery.group(group);
             case RequestPath.Resources(String group, String version) ->
-                    description.resources(group, version);
+                    discovery.resources(group, version);
             case RequestPath.Resource resource ->
-                    reviews.answer(resource, request)
-                            .orElseGet(() -> onResource(resource, request));
+                    accessReviewHandler.handle(resource, request)
+                            .orElseGet(() -> routeResource(resource, request));
         };
     }
 
-    private Answer onResource(RequestPath.Resource path, ApiRequest request) {
+    private ApiResponse routeResource(RequestPath.Resource path, ApiRequest request) {
         ServedKind kind =
                 kinds.byPath(path.group(), path.version(), path.plural())
-                        .orElseThrow(Failures::noSuchPath);
-        boolean namesNamespace = !path.namespace().isNone();
-        if (namesNamespace && !kind.namespaced()) {
-            throw Failures.noSuchPath();
+                        .orElseThrow(ApiErrors::pathNotFound);
+        boolean hasNamespace = !path.namespace().isNone();
+        if (hasNamespace && !kind.namespaced()) {
+            throw ApiErrors.pathNotFound();
         }
         boolean isRead = request.method().equals("GET");
-        if (kind.namespaced() && !namesNamespace && !(isRead && path.isCollection())) {
-            throw Failures.badRequest(
+        if (kind.namespaced() && !hasNamespace && !(isRead && path.isCollection())) {
+            throw ApiErrors.badRequest(
                     "the server needs the namespace of "
                             + kind.type()
                             + ": .../namespaces/NAMESPACE/"
                             + kind.plural()
                             + "/NAME");
         }
-        if (isRead && (path.watched() || request.flag("watch"))) {
-            ApiRequest watch = ofName(path, request);
-            permissions.require(
+        if (isRead && (path.legacyWatch() || request.flag("watch"))) {
+            ApiRequest watch = withNameSelector(path, request);
+            rbacAuthorizer.require(
                     request.caller(),
-                    new Target(kind, path.namespace(), path.name(), "", watch).attempt("watch"));
-            return watches.watch(kind, path.namespace(), watch);
+                    new ResourceRequest(kind, path.namespace(), path.name(), "", watch).accessRequest("watch"));
+            return watchHandler.watch(kind, path.namespace(), watch);
         }
-        return verbs.handle(
-                new Target(kind, path.namespace(), path.name(), path.subresource(), request));
+        return dispatcher.handle(
+                new ResourceRequest(kind, path.namespace(), path.name(), path.subresource(), request));
     }
 
     /**
  * Turns a watch of one object into a watch of its collection with a field selector.
  */
-    private static ApiRequest ofName(RequestPath.Resource path, ApiRequest request) {
+    private static ApiRequest withNameSelector(RequestPath.Resource path, ApiRequest request) {
         if (path.isCollection()) {
             return request;
         }
         String selector =
                 "metadata.name="
                         + path.name()
-                        + request.parameter("fieldSelector").map(more -> "," + more).orElse("");
+                        + request.parameter("fieldSelector").map(existing -> "," + existing).orElse("");
         return request.withParameter("fieldSelector", selector);
     }
 
     /**
  * Serves {@code /readyz}. The node is ready if a linearizable read succeeds.
  */
-    private Answer readiness() {
+    private ApiResponse readiness() {
         try {
-            store.get(PROBE, ReadLevel.LINEARIZABLE);
-            return Answer.text(200, "ok");
+            store.get(READINESS_PROBE_KEY, ReadConsistency.LINEARIZABLE);
+            return ApiResponse.text(200, "ok");
         } catch (StoreException e) {
-            Optional<String> why = Optional.ofNullable(e.getMessage());
-            return new Failure(
+            Optional<String> reason = Optional.ofNullable(e.getMessage());
+            return new FailureStatus(
                             503,
                             "ServiceUnavailable",
-                            "not ready: " + why.orElse("the store is unavailable"))
-                    .toAnswer();
+                            "not ready: " + reason.orElse("the store is unavailable"))
+                    .toResponse();
         }
     }
 }

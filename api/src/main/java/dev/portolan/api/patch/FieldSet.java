@@ -28,9 +28,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
 
     FieldSet {
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
-        TreeMap<PathElement, FieldSet> kept = new TreeMap<>(children);
-        kept.values().removeIf(FieldSet::isEmpty);
-        children = Collections.unmodifiableSortedMap(kept);
+        TreeMap<PathElement, FieldSet> retained = new TreeMap<>(children);
+        retained.values().removeIf(FieldSet::isEmpty);
+        children = Collections.unmodifiableSortedMap(retained);
     }
 
     static final class Builder {
@@ -39,15 +39,15 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
 
         void add(List<PathElement> path) {
             Builder node = this;
-            for (PathElement step : path.subList(0, path.size() - 1)) {
-                node = node.children.computeIfAbsent(step, s -> new Builder());
+            for (PathElement element : path.subList(0, path.size() - 1)) {
+                node = node.children.computeIfAbsent(element, s -> new Builder());
             }
             node.members.add(path.getLast());
         }
 
         FieldSet build() {
             TreeMap<PathElement, FieldSet> built = new TreeMap<>();
-            children.forEach((step, child) -> built.put(step, child.build()));
+            children.forEach((element, child) -> built.put(element, child.build()));
             return new FieldSet(members, built);
         }
     }
@@ -62,15 +62,15 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return members.isEmpty() && children.isEmpty();
     }
 
-    boolean has(PathElement step) {
-        return members.contains(step);
+    boolean contains(PathElement element) {
+        return members.contains(element);
     }
 
     /**
  * Returns the paths under an element, relative to that element.
  */
-    FieldSet below(PathElement step) {
-        FieldSet child = children.get(step);
+    FieldSet child(PathElement element) {
+        FieldSet child = children.get(element);
         return child == null ? EMPTY : child;
     }
 
@@ -78,11 +78,11 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         if (isEmpty() || other.isEmpty()) {
             return isEmpty() ? other : this;
         }
-        TreeSet<PathElement> all = new TreeSet<>(members);
-        all.addAll(other.members);
-        TreeMap<PathElement, FieldSet> below = new TreeMap<>(children);
-        other.children.forEach((step, child) -> below.merge(step, child, FieldSet::union));
-        return new FieldSet(all, below);
+        TreeSet<PathElement> allMembers = new TreeSet<>(members);
+        allMembers.addAll(other.members);
+        TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>(children);
+        other.children.forEach((element, child) -> newChildren.merge(element, child, FieldSet::union));
+        return new FieldSet(allMembers, newChildren);
     }
 
     FieldSet intersection(FieldSet other) {
@@ -98,48 +98,48 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
 
     /** Walks this set only, so that many small managers of a large object stay cheap. */
     private FieldSet filter(FieldSet other, boolean keepShared) {
-        TreeSet<PathElement> kept = new TreeSet<>(members);
-        kept.removeIf(step -> other.has(step) != keepShared);
-        TreeMap<PathElement, FieldSet> below = new TreeMap<>(children);
-        below.replaceAll((step, child) ->
+        TreeSet<PathElement> retained = new TreeSet<>(members);
+        retained.removeIf(element -> other.contains(element) != keepShared);
+        TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>(children);
+        newChildren.replaceAll((element, child) ->
                 keepShared
-                        ? child.intersection(other.below(step))
-                        : child.difference(other.below(step)));
-        return new FieldSet(kept, below);
+                        ? child.intersection(other.child(element))
+                        : child.difference(other.child(element)));
+        return new FieldSet(retained, newChildren);
     }
 
     /**
  * Returns this set plus every ancestor path that is a declared field in the schema.
  */
     FieldSet withNamedFields(@Nullable Schema schema) {
-        Shape shape = schema == null ? Shape.NOTHING : Shape.of(schema);
+        ValueShape shape = schema == null ? ValueShape.NONE : ValueShape.of(schema);
         TreeSet<PathElement> named = new TreeSet<>(members);
-        TreeMap<PathElement, FieldSet> below = new TreeMap<>();
-        children.forEach((step, child) -> {
-            if (shape.declares(step)) {
-                named.add(step);
+        TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>();
+        children.forEach((element, child) -> {
+            if (shape.declares(element)) {
+                named.add(element);
             }
-            below.put(step, child.withNamedFields(shape.below(step)));
+            newChildren.put(element, child.withNamedFields(shape.childSchema(element)));
         });
-        return new FieldSet(named, below);
+        return new FieldSet(named, newChildren);
     }
 
     /**
  * Replaces the paths inside an atomic value by the path of that value. Needed after a schema change makes a field atomic.
  */
-    FieldSet collapsed(@Nullable Schema schema) {
-        Shape shape = schema == null ? Shape.NOTHING : Shape.of(schema);
+    FieldSet collapseAtomic(@Nullable Schema schema) {
+        ValueShape shape = schema == null ? ValueShape.NONE : ValueShape.of(schema);
         TreeSet<PathElement> collapsed = new TreeSet<>(members);
-        TreeMap<PathElement, FieldSet> below = new TreeMap<>();
-        children.forEach((step, child) -> {
-            Schema next = shape.below(step);
-            if (next != null && !(next.resolved() instanceof Schema.Any) && next.isAtomic()) {
-                collapsed.add(step);
+        TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>();
+        children.forEach((element, child) -> {
+            Schema childSchema = shape.childSchema(element);
+            if (childSchema != null && !(childSchema.resolved() instanceof Schema.Any) && childSchema.isAtomic()) {
+                collapsed.add(element);
             } else {
-                below.put(step, child.collapsed(next));
+                newChildren.put(element, child.collapseAtomic(childSchema));
             }
         });
-        return new FieldSet(collapsed, below);
+        return new FieldSet(collapsed, newChildren);
     }
 
     /**
@@ -152,15 +152,15 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
     }
 
     private void collect(List<PathElement> prefix, List<List<PathElement>> paths) {
-        TreeSet<PathElement> steps = new TreeSet<>(members);
-        steps.addAll(children.keySet());
-        for (PathElement step : steps) {
+        TreeSet<PathElement> elements = new TreeSet<>(members);
+        elements.addAll(children.keySet());
+        for (PathElement element : elements) {
             List<PathElement> path = new ArrayList<>(prefix);
-            path.add(step);
-            if (members.contains(step)) {
+            path.add(element);
+            if (members.contains(element)) {
                 paths.add(path);
             }
-            below(step).collect(path, paths);
+            child(element).collect(path, paths);
         }
     }
 
@@ -169,15 +169,15 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
  */
     ObjectNode toJson() {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
-        TreeSet<PathElement> steps = new TreeSet<>(members);
-        steps.addAll(children.keySet());
-        for (PathElement step : steps) {
+        TreeSet<PathElement> elements = new TreeSet<>(members);
+        elements.addAll(children.keySet());
+        for (PathElement element : elements) {
             ObjectNode child = JsonNodeFactory.instance.objectNode();
-            if (members.contains(step) && children.containsKey(step)) {
+            if (members.contains(element) && children.containsKey(element)) {
                 child.putObject(SELF);
             }
-            child.setAll(below(step).toJson());
-            node.set(step.encoded(), child);
+            child.setAll(child(element).toJson());
+            node.set(element.encoded(), child);
         }
         return node;
     }
@@ -192,11 +192,11 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
             if (entry.getKey().length() < 2) {
                 continue;
             }
-            PathElement step = new PathElement(entry.getKey());
+            PathElement element = new PathElement(entry.getKey());
             if (entry.getValue().isEmpty() || entry.getValue().has(SELF)) {
-                members.add(step);
+                members.add(element);
             }
-            children.put(step, fromJson(entry.getValue()));
+            children.put(element, fromJson(entry.getValue()));
         }
         return new FieldSet(members, children);
     }

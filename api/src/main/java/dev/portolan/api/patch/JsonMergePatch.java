@@ -18,9 +18,9 @@ public final class JsonMergePatch {
  * Returns the result of patching {@code target}. Neither argument is modified.
  */
     public static PatchResult apply(JsonNode target, JsonNode patch) {
-        return PatchFault.outcome(() -> {
+        return PatchException.toResult(() -> {
             if (!patch.isObject()) {
-                throw PatchFault.malformed("a merge patch must be a JSON object");
+                throw PatchException.malformed("a merge patch must be a JSON object");
             }
             return (ObjectNode) merge(target, patch);
         });

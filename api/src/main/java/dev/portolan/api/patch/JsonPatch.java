@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.TreeLimits;
+import dev.portolan.api.schema.JsonTreeLimits;
 
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public final class JsonPatch {
     /**
  * The same limit as in Kubernetes.
  */
-    public static final int MOST_OPERATIONS = 10_000;
+    public static final int MAX_OPERATIONS = 10_000;
 
     private JsonPatch() {}
 
@@ -26,73 +26,73 @@ public final class JsonPatch {
  * Applies all operations or none to a copy of {@code target}. Neither argument is modified.
  */
     public static PatchResult apply(ObjectNode target, JsonNode operations) {
-        return PatchFault.outcome(() -> applyAll(target, operations));
+        return PatchException.toResult(() -> applyAll(target, operations));
     }
 
     private static ObjectNode applyAll(ObjectNode target, JsonNode operations) {
         if (!operations.isArray()) {
-            throw PatchFault.malformed("a JSON patch must be an array of operations");
+            throw PatchException.malformed("a JSON patch must be an array of operations");
         }
-        if (operations.size() > MOST_OPERATIONS) {
-            throw PatchFault.malformed(
+        if (operations.size() > MAX_OPERATIONS) {
+            throw PatchException.malformed(
                     "a JSON patch has at most "
-                            + MOST_OPERATIONS
+                            + MAX_OPERATIONS
                             + " operations, not "
                             + operations.size());
         }
         JsonNode current = target.deepCopy();
-        var copied = new TreeLimits();
+        var copyLimits = new JsonTreeLimits();
         for (JsonNode operation : operations) {
-            current = applyOne(current, operation, copied);
+            current = applyOperation(current, operation, copyLimits);
         }
-        require(new TreeLimits(), current, "the patched object ");
+        requireWithinLimits(new JsonTreeLimits(), current, "the patched object ");
         if (!(current instanceof ObjectNode object)) {
-            throw PatchFault.unapplicable("the result of the patch must be an object");
+            throw PatchException.notApplicable("the result of the patch must be an object");
         }
         return object;
     }
 
-    private static void require(TreeLimits limits, JsonNode tree, String subject) {
+    private static void requireWithinLimits(JsonTreeLimits limits, JsonNode tree, String subject) {
         Optional<String> problem = limits.check(tree);
         if (problem.isPresent()) {
-            throw PatchFault.unapplicable(subject + problem.get());
+            throw PatchException.notApplicable(subject + problem.get());
         }
     }
 
-    private static JsonNode applyOne(JsonNode root, JsonNode operation, TreeLimits copied) {
+    private static JsonNode applyOperation(JsonNode root, JsonNode operation, JsonTreeLimits copyLimits) {
         JsonPointer path = pointer(operation, "path");
         return switch (operation.path("op").asText()) {
             case "add" -> add(root, path, value(operation));
             case "remove" -> remove(root, path);
             case "replace" -> {
-                existing(root, path);
+                requireExisting(root, path);
                 yield path.matches()
                         ? value(operation)
                         : add(remove(root, path), path, value(operation));
             }
             case "move" -> {
                 JsonPointer from = pointer(operation, "from");
-                JsonNode moved = existing(root, from);
+                JsonNode moved = requireExisting(root, from);
                 if ((path + "/").startsWith(from + "/") && !path.equals(from)) {
-                    throw PatchFault.unapplicable("cannot move " + from + " into itself");
+                    throw PatchException.notApplicable("cannot move " + from + " into itself");
                 }
                 yield add(remove(root, from), path, moved);
             }
             case "copy" -> {
-                JsonNode source = existing(root, pointer(operation, "from"));
-                require(copied, source, "the sum of all copies ");
+                JsonNode source = requireExisting(root, pointer(operation, "from"));
+                requireWithinLimits(copyLimits, source, "the sum of all copies ");
                 yield add(root, path, source.deepCopy());
             }
             case "test" -> {
-                JsonNode found = existing(root, path);
-                if (!Values.same(found, value(operation))) {
-                    require(new TreeLimits(), found, "the tested value ");
-                    throw PatchFault.unapplicable("testing value " + path + " failed: is " + found);
+                JsonNode found = requireExisting(root, path);
+                if (!JsonEquality.equal(found, value(operation))) {
+                    requireWithinLimits(new JsonTreeLimits(), found, "the tested value ");
+                    throw PatchException.notApplicable("testing value " + path + " failed: is " + found);
                 }
                 yield root;
             }
             default ->
-                    throw PatchFault.malformed(
+                    throw PatchException.malformed(
                             "unknown operation \""
                                     + operation.path("op").asText()
                                     + "\": write add, remove, replace, move, copy or test");
@@ -101,30 +101,30 @@ public final class JsonPatch {
 
     private static JsonPointer pointer(JsonNode operation, String field) {
         if (!operation.path(field).isTextual()) {
-            throw PatchFault.malformed("an operation has no \"" + field + "\": " + operation);
+            throw PatchException.malformed("an operation has no \"" + field + "\": " + operation);
         }
         if (operation.path(field).asText().chars().filter(c -> c == '/').count()
-                > TreeLimits.MAX_DEPTH) {
-            throw PatchFault.malformed(field + " has more than " + TreeLimits.MAX_DEPTH + " steps");
+                > JsonTreeLimits.MAX_DEPTH) {
+            throw PatchException.malformed(field + " has more than " + JsonTreeLimits.MAX_DEPTH + " steps");
         }
         try {
             return JsonPointer.compile(operation.path(field).asText());
         } catch (IllegalArgumentException e) {
-            throw PatchFault.malformed(field + ": " + e.getMessage());
+            throw PatchException.malformed(field + ": " + e.getMessage());
         }
     }
 
     private static JsonNode value(JsonNode operation) {
         if (!operation.has("value")) {
-            throw PatchFault.malformed("an operation has no \"value\": " + operation);
+            throw PatchException.malformed("an operation has no \"value\": " + operation);
         }
         return operation.get("value").deepCopy();
     }
 
-    private static JsonNode existing(JsonNode root, JsonPointer path) {
+    private static JsonNode requireExisting(JsonNode root, JsonPointer path) {
         JsonNode found = root.at(path);
         if (found.isMissingNode()) {
-            throw PatchFault.unapplicable("no value exists at " + path);
+            throw PatchException.notApplicable("no value exists at " + path);
         }
         return found;
     }
@@ -133,22 +133,22 @@ public final class JsonPatch {
         if (path.matches()) {
             return value;
         }
-        JsonNode parent = existing(root, path.head());
+        JsonNode parent = requireExisting(root, path.head());
         String last = path.last().getMatchingProperty();
         if (parent instanceof ObjectNode object) {
             object.set(last, value);
         } else if (parent instanceof ArrayNode array) {
             array.insert(last.equals("-") ? array.size() : index(path, array.size()), value);
         } else {
-            throw PatchFault.unapplicable(path.head() + " is neither an object nor a list");
+            throw PatchException.notApplicable(path.head() + " is neither an object nor a list");
         }
         return root;
     }
 
     private static JsonNode remove(JsonNode root, JsonPointer path) {
-        existing(root, path);
+        requireExisting(root, path);
         if (path.matches()) {
-            throw PatchFault.unapplicable("the whole object cannot be removed");
+            throw PatchException.notApplicable("the whole object cannot be removed");
         }
         JsonNode parent = root.at(path.head());
         if (parent instanceof ObjectNode object) {
@@ -159,10 +159,10 @@ public final class JsonPatch {
         return root;
     }
 
-    private static int index(JsonPointer path, int most) {
+    private static int index(JsonPointer path, int maxIndex) {
         int index = path.last().getMatchingIndex();
-        if (index < 0 || index > most) {
-            throw PatchFault.unapplicable(path + " is not a valid index of the list");
+        if (index < 0 || index > maxIndex) {
+            throw PatchException.notApplicable(path + " is not a valid index of the list");
         }
         return index;
     }

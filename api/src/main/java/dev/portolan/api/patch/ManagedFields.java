@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.patch.ManagerId.Operation;
-import dev.portolan.api.patch.Ownership.Share;
+import dev.portolan.api.patch.FieldOwnership.VersionedSet;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,14 +21,14 @@ import java.util.Map;
  * The decoded {@code metadata.managedFields} of an object.
  * @param times the time of each manager's last change, in RFC 3339
  */
-record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
+record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
     /**
  * The limit on Update entries, as in Kubernetes. Apply entries do not count.
  */
-    static final int MOST_UPDATERS = 10;
+    static final int MAX_UPDATE_MANAGERS = 10;
 
-    static final ManagedFields NONE = new ManagedFields(Ownership.NONE, Map.of());
-    private static final String MERGED = "ancient-changes";
+    static final ManagedFields NONE = new ManagedFields(FieldOwnership.NONE, Map.of());
+    private static final String MERGED_MANAGER_NAME = "ancient-changes";
 
     ManagedFields {
         times = Map.copyOf(times);
@@ -38,24 +38,24 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
  * Decodes the list, ignoring entries that are not of type FieldsV1.
  */
     static ManagedFields read(JsonNode list) {
-        LinkedHashMap<ManagerId, Share> shares = new LinkedHashMap<>();
+        LinkedHashMap<ManagerId, VersionedSet> byManager = new LinkedHashMap<>();
         Map<ManagerId, String> times = new HashMap<>();
         for (JsonNode entry : list) {
             if (!entry.path("fieldsType").asText().equals("FieldsV1")) {
                 continue;
             }
-            boolean applied = entry.path("operation").asText().equals("Apply");
+            boolean isApply = entry.path("operation").asText().equals("Apply");
             String version = entry.path("apiVersion").asText();
             ManagerId id =
                     new ManagerId(
                             entry.path("manager").asText(),
-                            applied ? Operation.Apply : Operation.Update,
+                            isApply ? Operation.Apply : Operation.Update,
                             entry.path("subresource").asText(),
-                            applied ? "" : version);
-            shares.put(id, new Share(FieldSet.fromJson(entry.path("fieldsV1")), version));
+                            isApply ? "" : version);
+            byManager.put(id, new VersionedSet(FieldSet.fromJson(entry.path("fieldsV1")), version));
             times.put(id, entry.path("time").asText());
         }
-        return new ManagedFields(new Ownership(shares), times);
+        return new ManagedFields(new FieldOwnership(byManager), times);
     }
 
     boolean isEmpty() {
@@ -65,46 +65,46 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
     /**
  * Returns a copy with new ownership. The manager's time is set if it is new or {@code touched} is true.
  */
-    ManagedFields with(Ownership changed, ManagerId manager, boolean touched, Instant now) {
-        Map<ManagerId, String> later = new HashMap<>(times);
+    ManagedFields withOwnership(FieldOwnership changed, ManagerId manager, boolean touched, Instant now) {
+        Map<ManagerId, String> newTimes = new HashMap<>(times);
         if (touched || !times.containsKey(manager)) {
-            later.put(manager, now.truncatedTo(ChronoUnit.SECONDS).toString());
+            newTimes.put(manager, now.truncatedTo(ChronoUnit.SECONDS).toString());
         }
-        return new ManagedFields(changed, later);
+        return new ManagedFields(changed, newTimes);
     }
 
     /**
- * Merges the oldest Update entries of each API version until at most {@link #MOST_UPDATERS} remain, if possible.
+ * Merges the oldest Update entries of each API version until at most {@link #MAX_UPDATE_MANAGERS} remain, if possible.
  */
-    ManagedFields capped() {
+    ManagedFields capUpdateManagers() {
         List<ManagerId> updaters =
                 new ArrayList<>(
-                        ownership.shares().keySet().stream()
+                        ownership.byManager().keySet().stream()
                                 .filter(id -> id.operation() == Operation.Update)
                                 .sorted(Comparator.comparing(this::time))
                                 .toList());
         int count = updaters.size();
-        LinkedHashMap<ManagerId, Share> shares = new LinkedHashMap<>(ownership.shares());
-        Map<ManagerId, String> later = new HashMap<>(times);
+        LinkedHashMap<ManagerId, VersionedSet> byManager = new LinkedHashMap<>(ownership.byManager());
+        Map<ManagerId, String> newTimes = new HashMap<>(times);
         Map<String, ManagerId> firstOfVersion = new HashMap<>();
         for (ManagerId id : updaters) {
-            if (count <= MOST_UPDATERS) {
+            if (count <= MAX_UPDATE_MANAGERS) {
                 break;
             }
-            Share share = ownership.shares().getOrDefault(id, new Share(FieldSet.EMPTY, ""));
-            ManagerId first = firstOfVersion.putIfAbsent(share.apiVersion(), id);
+            VersionedSet managerFields = ownership.byManager().getOrDefault(id, new VersionedSet(FieldSet.EMPTY, ""));
+            ManagerId first = firstOfVersion.putIfAbsent(managerFields.apiVersion(), id);
             if (first != null) {
-                ManagerId bucket = new ManagerId(MERGED, Operation.Update, "", share.apiVersion());
-                Share moved = shares.remove(first);
+                ManagerId bucket = new ManagerId(MERGED_MANAGER_NAME, Operation.Update, "", managerFields.apiVersion());
+                VersionedSet moved = byManager.remove(first);
                 FieldSet merged = moved == null ? FieldSet.EMPTY : moved.fields();
-                shares.remove(id);
-                shares.put(bucket, new Share(merged.union(share.fields()), share.apiVersion()));
-                later.put(bucket, time(id));
-                firstOfVersion.put(share.apiVersion(), bucket);
+                byManager.remove(id);
+                byManager.put(bucket, new VersionedSet(merged.union(managerFields.fields()), managerFields.apiVersion()));
+                newTimes.put(bucket, time(id));
+                firstOfVersion.put(managerFields.apiVersion(), bucket);
                 count--;
             }
         }
-        return new ManagedFields(new Ownership(shares), later);
+        return new ManagedFields(new FieldOwnership(byManager), newTimes);
     }
 
     private String time(ManagerId id) {
@@ -116,7 +116,7 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
  */
     ArrayNode toJson() {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
-        ownership.shares().entrySet().stream()
+        ownership.byManager().entrySet().stream()
                 .sorted(
                         Map.Entry.comparingByKey(
                                 Comparator.comparing(ManagerId::operation)
@@ -128,16 +128,16 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
         return list;
     }
 
-    private ObjectNode entry(ManagerId id, Share share) {
+    private ObjectNode entry(ManagerId id, VersionedSet managerFields) {
         ObjectNode entry = JsonNodeFactory.instance.objectNode();
         entry.put("manager", id.name());
         entry.put("operation", id.operation().name());
-        entry.put("apiVersion", share.apiVersion());
+        entry.put("apiVersion", managerFields.apiVersion());
         if (!time(id).isEmpty()) {
             entry.put("time", time(id));
         }
         entry.put("fieldsType", "FieldsV1");
-        entry.set("fieldsV1", share.fields().toJson());
+        entry.set("fieldsV1", managerFields.fields().toJson());
         if (!id.subresource().isEmpty()) {
             entry.put("subresource", id.subresource());
         }

@@ -10,11 +10,11 @@ record ManagerId(String name, Operation operation, String subresource, String ap
         Update
     }
 
-    static ManagerId apply(FieldManager manager) {
+    static ManagerId forApply(FieldManager manager) {
         return new ManagerId(manager.name(), Operation.Apply, manager.subresource(), "");
     }
 
-    static ManagerId update(FieldManager manager, String apiVersion) {
+    static ManagerId forUpdate(FieldManager manager, String apiVersion) {
         return new ManagerId(manager.name(), Operation.Update, manager.subresource(), apiVersion);
     }
 }

@@ -12,7 +12,7 @@ public sealed interface PatchResult {
     /**
  * The patch was not applied.
  */
-    record Refused(Reason reason, String message) implements PatchResult {}
+    record Rejected(Reason reason, String message) implements PatchResult {}
 
     /**
  * The cause of a rejection, which determines the HTTP status.

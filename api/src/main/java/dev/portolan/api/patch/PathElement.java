@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.ListKeys;
-import dev.portolan.api.schema.Schema.Sequence;
+import dev.portolan.api.schema.ListItemKeys;
+import dev.portolan.api.schema.Schema.ArraySchema;
 
 import java.util.Map;
 import java.util.Optional;
@@ -17,33 +17,33 @@ import java.util.TreeMap;
  * One element of a field path in FieldsV1 encoding: {@code f:name} for a field, {@code k:{...}} for a list item by its keys, {@code v:...} for a set value, or {@code i:n} for an index.
  */
 record PathElement(String encoded) implements Comparable<PathElement> {
-    private static final String FIELD = "f:";
+    private static final String FIELD_PREFIX = "f:";
 
     static PathElement field(String name) {
-        return new PathElement(FIELD + name);
+        return new PathElement(FIELD_PREFIX + name);
     }
 
     /**
  * Returns the element that identifies a list item, or empty if the item has no identity.
  */
-    static Optional<PathElement> item(Sequence list, JsonNode item) {
-        JsonNode identity = ListKeys.identity(list, item);
+    static Optional<PathElement> item(ArraySchema list, JsonNode item) {
+        JsonNode identity = ListItemKeys.keyOf(list, item);
         if (identity.isMissingNode() || identity.isNull()) {
             return Optional.empty();
         }
-        String prefix = list.relation() == Sequence.Relation.MAP ? "k:" : "v:";
+        String prefix = list.listType() == ArraySchema.ListType.MAP ? "k:" : "v:";
         return Optional.of(new PathElement(prefix + canonical(identity)));
     }
 
     boolean isField() {
-        return encoded.startsWith(FIELD);
+        return encoded.startsWith(FIELD_PREFIX);
     }
 
     boolean isKey() {
         return encoded.startsWith("k:");
     }
 
-    String text() {
+    String withoutPrefix() {
         return encoded.substring(2);
     }
 
@@ -52,14 +52,14 @@ record PathElement(String encoded) implements Comparable<PathElement> {
  */
     String display() {
         if (isField()) {
-            return "." + text();
+            return "." + withoutPrefix();
         }
-        return isKey() ? "[" + displayKeys(text()) + "]" : "[" + text() + "]";
+        return isKey() ? "[" + displayKeys(withoutPrefix()) + "]" : "[" + withoutPrefix() + "]";
     }
 
     private static String displayKeys(String json) {
         StringBuilder keys = new StringBuilder();
-        JsonText.parse(json)
+        EmbeddedJson.parse(json)
                 .properties()
                 .forEach(entry ->
                         keys.append(keys.isEmpty() ? "" : ",")
@@ -90,9 +90,9 @@ record PathElement(String encoded) implements Comparable<PathElement> {
             array.forEach(item -> items.add(canonical(item)));
             return items;
         }
-        boolean whole =
+        boolean isIntegral =
                 value.isFloatingPointNumber()
                         && value.decimalValue().stripTrailingZeros().scale() <= 0;
-        return whole ? BigIntegerNode.valueOf(value.bigIntegerValue()) : value;
+        return isIntegral ? BigIntegerNode.valueOf(value.bigIntegerValue()) : value;
     }
 }

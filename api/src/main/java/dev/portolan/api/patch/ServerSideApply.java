@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.patch.ApplyResult.Conflict;
-import dev.portolan.api.patch.Ownership.Outcome;
-import dev.portolan.api.patch.Ownership.Share;
+import dev.portolan.api.patch.FieldOwnership.Outcome;
+import dev.portolan.api.patch.FieldOwnership.VersionedSet;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.model.resource.Document;
@@ -29,11 +29,11 @@ public final class ServerSideApply {
     /**
  * Identity fields and server-managed metadata, which no manager owns.
  */
-    private static final FieldSet UNOWNED = unowned();
+    private static final FieldSet UNTRACKED_FIELDS = untrackedFields();
 
     private ServerSideApply() {}
 
-    private static FieldSet unowned() {
+    private static FieldSet untrackedFields() {
         PathElement metadata = PathElement.field("metadata");
         List<List<PathElement>> paths = new ArrayList<>();
         paths.add(List.of(PathElement.field("apiVersion")));
@@ -72,9 +72,9 @@ public final class ServerSideApply {
             return new ApplyResult.Invalid("metadata.managedFields must be nil");
         }
         try {
-            return new Apply(schema, live, config, manager, now).run(force);
-        } catch (PatchFault fault) {
-            return new ApplyResult.Invalid(String.valueOf(fault.getMessage()));
+            return new ApplyOperation(schema, live, config, manager, now).run(force);
+        } catch (PatchException e) {
+            return new ApplyResult.Invalid(String.valueOf(e.getMessage()));
         }
     }
 
@@ -89,34 +89,34 @@ public final class ServerSideApply {
             Document updated,
             FieldManager manager,
             Instant now) {
-        JsonNode given = updated.at("metadata", MANAGED_FIELDS);
-        ManagedFields known = live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);
-        if (given.isArray() && manager.subresource().isEmpty()) {
-            ManagedFields read = ManagedFields.read(given);
-            boolean reset = given.isEmpty() || (given.size() == 1 && given.get(0).isEmpty());
-            known = reset ? ManagedFields.NONE : read.isEmpty() ? known : read;
+        JsonNode submitted = updated.at("metadata", MANAGED_FIELDS);
+        ManagedFields managed = live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);
+        if (submitted.isArray() && manager.subresource().isEmpty()) {
+            ManagedFields decoded = ManagedFields.read(submitted);
+            boolean reset = submitted.isEmpty() || (submitted.size() == 1 && submitted.get(0).isEmpty());
+            managed = reset ? ManagedFields.NONE : decoded.isEmpty() ? managed : decoded;
         }
         ObjectNode after = withoutManagedFields(updated);
-        if (live.isPresent() && known.isEmpty()) {
+        if (live.isPresent() && managed.isEmpty()) {
             // Tracking was reset or never started. Only an apply starts it for an existing object.
-            return Document.owning(after);
+            return Document.wrap(after);
         }
         ObjectNode before =
                 live.map(ServerSideApply::withoutManagedFields)
                         .orElseGet(JsonNodeFactory.instance::objectNode);
         String apiVersion = updated.apiVersion();
-        ManagerId id = ManagerId.update(manager, apiVersion);
-        Ownership ownership =
-                known.ownership().update(schema, before, after, id, apiVersion).ownership();
-        Ownership owned = ownership.mapped(set -> set.difference(UNOWNED));
-        boolean touched = !owned.of(id).equals(known.ownership().of(id));
-        return document(after, known.with(owned, id, touched, now).capped());
+        ManagerId id = ManagerId.forUpdate(manager, apiVersion);
+        FieldOwnership ownership =
+                managed.ownership().update(schema, before, after, id, apiVersion).ownership();
+        FieldOwnership owned = ownership.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS));
+        boolean touched = !owned.fieldsOf(id).equals(managed.ownership().fieldsOf(id));
+        return withManagedFields(after, managed.withOwnership(owned, id, touched, now).capUpdateManagers());
     }
 
     /**
  * The inputs and steps of one apply.
  */
-    private record Apply(
+    private record ApplyOperation(
             Schema schema,
             Optional<Document> live,
             Document config,
@@ -126,106 +126,106 @@ public final class ServerSideApply {
             ObjectNode before =
                     live.map(ServerSideApply::withoutManagedFields)
                             .orElseGet(JsonNodeFactory.instance::objectNode);
-            ManagedFields known = known(before);
-            ManagerId id = ManagerId.apply(manager);
-            boolean isKubectl = manager.name().equals(LastApplied.MANAGER);
-            ObjectNode wanted = wanted();
-            Outcome outcome = outcome(known, before, wanted, id, force);
+            ManagedFields managed = currentManagedFields(before);
+            ManagerId id = ManagerId.forApply(manager);
+            boolean isKubectl = manager.name().equals(LastAppliedAnnotation.KUBECTL_MANAGER);
+            ObjectNode desired = normalizedConfig();
+            Outcome outcome = merge(managed, before, desired, id, force);
             if (isKubectl && outcome instanceof Outcome.Conflicting(var conflicts)) {
-                FieldSet allowed = LastApplied.fields(schema, before);
-                Map<ManagerId, Share> left = beyond(conflicts, allowed);
+                FieldSet allowed = LastAppliedAnnotation.fields(schema, before);
+                Map<ManagerId, VersionedSet> remaining = withoutAllowed(conflicts, allowed);
                 outcome =
-                        left.isEmpty()
-                                ? outcome(known, before, wanted, id, true)
-                                : new Outcome.Conflicting(left);
+                        remaining.isEmpty()
+                                ? merge(managed, before, desired, id, true)
+                                : new Outcome.Conflicting(remaining);
             }
             return switch (outcome) {
-                case Outcome.Conflicting(var conflicts) -> conflicts(conflicts);
+                case Outcome.Conflicting(var conflicts) -> toConflictResult(conflicts);
                 case Outcome.Changed(var object, var ownership) ->
-                        applied(known, before, (ObjectNode) object, ownership, id, isKubectl);
+                        toAppliedResult(managed, before, (ObjectNode) object, ownership, id, isKubectl);
             };
         }
 
         /**
  * Returns the live managedFields. If an existing object has none, all its fields go to the manager {@code before-first-apply}.
  */
-        private ManagedFields known(ObjectNode before) {
-            ManagedFields known =
+        private ManagedFields currentManagedFields(ObjectNode before) {
+            ManagedFields managed =
                     live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);
-            if (live.isEmpty() || !known.isEmpty()) {
-                return known;
+            if (live.isEmpty() || !managed.isEmpty()) {
+                return managed;
             }
             String apiVersion = config.apiVersion();
-            ManagerId id = ManagerId.update(BEFORE_FIRST_APPLY, apiVersion);
-            ObjectNode nothing = JsonNodeFactory.instance.objectNode();
-            Ownership all =
-                    Ownership.NONE.update(schema, nothing, before, id, apiVersion).ownership();
-            return known.with(all.mapped(set -> set.difference(UNOWNED)), id, true, now);
+            ManagerId id = ManagerId.forUpdate(BEFORE_FIRST_APPLY, apiVersion);
+            ObjectNode emptyObject = JsonNodeFactory.instance.objectNode();
+            FieldOwnership all =
+                    FieldOwnership.NONE.update(schema, emptyObject, before, id, apiVersion).ownership();
+            return managed.withOwnership(all.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS)), id, true, now);
         }
 
-        private ObjectNode wanted() {
-            ObjectNode wanted = withoutManagedFields(config);
-            if (wanted.path("metadata") instanceof ObjectNode metadata
+        private ObjectNode normalizedConfig() {
+            ObjectNode desired = withoutManagedFields(config);
+            if (desired.path("metadata") instanceof ObjectNode metadata
                     && metadata.path("creationTimestamp").isNull()) {
                 metadata.remove("creationTimestamp");
             }
-            return wanted;
+            return desired;
         }
 
-        private Outcome outcome(
-                ManagedFields known,
+        private Outcome merge(
+                ManagedFields managed,
                 ObjectNode before,
-                ObjectNode wanted,
+                ObjectNode desired,
                 ManagerId id,
                 boolean force) {
-            return known.ownership().apply(schema, before, wanted, id, config.apiVersion(), force);
+            return managed.ownership().apply(schema, before, desired, id, config.apiVersion(), force);
         }
 
-        private static Map<ManagerId, Share> beyond(
-                Map<ManagerId, Share> conflicts, FieldSet allowed) {
+        private static Map<ManagerId, VersionedSet> withoutAllowed(
+                Map<ManagerId, VersionedSet> conflicts, FieldSet allowed) {
             return conflicts.entrySet().stream()
                     .filter(entry -> !entry.getValue().fields().difference(allowed).isEmpty())
                     .collect(
                             Collectors.toMap(
                                     Map.Entry::getKey,
                                     entry ->
-                                            new Share(
+                                            new VersionedSet(
                                                     entry.getValue().fields().difference(allowed),
                                                     entry.getValue().apiVersion())));
         }
 
-        private ApplyResult applied(
-                ManagedFields known,
+        private ApplyResult toAppliedResult(
+                ManagedFields managed,
                 ObjectNode before,
                 ObjectNode after,
-                Ownership ownership,
+                FieldOwnership ownership,
                 ManagerId id,
                 boolean isKubectl) {
             if (isKubectl) {
-                LastApplied.keepInStep(after, wanted());
+                LastAppliedAnnotation.updateIfPresent(after, normalizedConfig());
             }
-            Ownership owned = ownership.mapped(set -> set.difference(UNOWNED));
-            boolean unchanged = after.equals(before) && owned.equals(known.ownership());
+            FieldOwnership owned = ownership.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS));
+            boolean unchanged = after.equals(before) && owned.equals(managed.ownership());
             if (live.isPresent() && unchanged) {
                 return new ApplyResult.Applied(live.get());
             }
             return new ApplyResult.Applied(
-                    document(after, known.with(owned, id, true, now).capped()));
+                    withManagedFields(after, managed.withOwnership(owned, id, true, now).capUpdateManagers()));
         }
 
-        private static ApplyResult conflicts(Map<ManagerId, Share> conflicts) {
+        private static ApplyResult toConflictResult(Map<ManagerId, VersionedSet> conflicts) {
             List<Conflict> all = new ArrayList<>();
-            conflicts.forEach((id, share) ->
-                    share.fields().paths().stream()
+            conflicts.forEach((id, managerFields) ->
+                    managerFields.fields().paths().stream()
                             .limit(SchemaValidator.MAX_PROBLEMS - all.size())
                             .forEach(path ->
                                     all.add(
                                             new Conflict(
-                                                    id.name(), owner(id, share), display(path)))));
+                                                    id.name(), describeManager(id, managerFields), display(path)))));
             return new ApplyResult.Conflicts(all);
         }
 
-        private static String owner(ManagerId id, Share share) {
+        private static String describeManager(ManagerId id, VersionedSet managerFields) {
             String name = "\"" + id.name() + "\"";
             String subresource =
                     id.subresource().isEmpty()
@@ -233,7 +233,7 @@ public final class ServerSideApply {
                             : " with subresource \"" + id.subresource() + "\"";
             return id.operation() == ManagerId.Operation.Apply
                     ? name + subresource
-                    : name + subresource + " using " + share.apiVersion();
+                    : name + subresource + " using " + managerFields.apiVersion();
         }
 
         private static String display(List<PathElement> path) {
@@ -253,10 +253,10 @@ public final class ServerSideApply {
         return copy;
     }
 
-    private static Document document(ObjectNode object, ManagedFields fields) {
+    private static Document withManagedFields(ObjectNode object, ManagedFields fields) {
         if (!fields.isEmpty()) {
             object.withObject("/metadata").set(MANAGED_FIELDS, fields.toJson());
         }
-        return Document.owning(object);
+        return Document.wrap(object);
     }
 }

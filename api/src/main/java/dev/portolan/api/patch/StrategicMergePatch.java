@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.Field;
-import dev.portolan.api.schema.Field.MergeRule;
-import dev.portolan.api.schema.Field.MergeRule.Strategy;
+import dev.portolan.api.schema.SchemaField;
+import dev.portolan.api.schema.SchemaField.MergeRule;
+import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
 import dev.portolan.api.schema.Schema;
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,9 +35,9 @@ public final class StrategicMergePatch {
  * @param schema the schema of the whole object
  */
     public static PatchResult apply(Schema schema, JsonNode original, JsonNode patch) {
-        return PatchFault.outcome(() -> {
+        return PatchException.toResult(() -> {
             if (!(original instanceof ObjectNode object) || !(patch instanceof ObjectNode change)) {
-                throw PatchFault.malformed("a strategic merge patch must be a JSON object");
+                throw PatchException.malformed("a strategic merge patch must be a JSON object");
             }
             return mergeObject(schema, object.deepCopy(), change.deepCopy());
         });
@@ -47,8 +47,8 @@ public final class StrategicMergePatch {
  * Merges a patch into an object. Both arguments may be modified.
  */
     static ObjectNode mergeObject(Schema schema, ObjectNode original, ObjectNode patch) {
-        if (patch.has(Directives.PATCH)) {
-            String directive = patch.remove(Directives.PATCH).asText();
+        if (patch.has(PatchDirectives.PATCH)) {
+            String directive = patch.remove(PatchDirectives.PATCH).asText();
             switch (directive) {
                 case "replace" -> {
                     return patch;
@@ -57,13 +57,13 @@ public final class StrategicMergePatch {
                     return JsonNodeFactory.instance.objectNode();
                 }
                 case "merge" -> {}
-                default -> throw Directives.unknown(directive);
+                default -> throw PatchDirectives.unknownDirective(directive);
             }
         }
         retainKeys(original, patch);
-        Set<String> done = orderedLists(schema, original, patch);
+        Set<String> handledKeys = mergeOrderedLists(schema, original, patch);
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
-            if (!done.contains(entry.getKey())) {
+            if (!handledKeys.contains(entry.getKey())) {
                 mergeField(schema, original, entry.getKey(), entry.getValue());
             }
         }
@@ -71,82 +71,82 @@ public final class StrategicMergePatch {
     }
 
     private static void retainKeys(ObjectNode original, ObjectNode patch) {
-        if (!patch.has(Directives.RETAIN_KEYS)) {
+        if (!patch.has(PatchDirectives.RETAIN_KEYS)) {
             return;
         }
-        JsonNode keys = patch.remove(Directives.RETAIN_KEYS);
+        JsonNode keys = patch.remove(PatchDirectives.RETAIN_KEYS);
         if (!keys.isArray()) {
-            throw PatchFault.malformed("$retainKeys must be a list of field names");
+            throw PatchException.malformed("$retainKeys must be a list of field names");
         }
-        Set<String> kept = new HashSet<>();
-        keys.forEach(key -> kept.add(key.asText()));
+        Set<String> retained = new HashSet<>();
+        keys.forEach(key -> retained.add(key.asText()));
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
-            boolean sets = !entry.getValue().isNull() && !Directives.isDirective(entry.getKey());
-            if (sets && !kept.contains(entry.getKey())) {
-                throw PatchFault.malformed(
+            boolean setsField = !entry.getValue().isNull() && !PatchDirectives.isDirective(entry.getKey());
+            if (setsField && !retained.contains(entry.getKey())) {
+                throw PatchException.malformed(
                         "$retainKeys does not name \""
                                 + entry.getKey()
                                 + "\", which the patch sets");
             }
         }
-        original.retain(kept);
+        original.retain(retained);
     }
 
     /**
  * Merges the lists that have a {@code $setElementOrder} directive, and returns the patch keys that it handled.
  */
-    private static Set<String> orderedLists(Schema schema, ObjectNode original, ObjectNode patch) {
-        Set<String> done = new HashSet<>();
+    private static Set<String> mergeOrderedLists(Schema schema, ObjectNode original, ObjectNode patch) {
+        Set<String> handledKeys = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
-            if (!entry.getKey().startsWith(Directives.SET_ORDER)) {
+            if (!entry.getKey().startsWith(PatchDirectives.SET_ELEMENT_ORDER)) {
                 continue;
             }
-            String name = entry.getKey().substring(Directives.SET_ORDER.length());
-            done.add(entry.getKey());
-            done.add(name);
+            String name = entry.getKey().substring(PatchDirectives.SET_ELEMENT_ORDER.length());
+            handledKeys.add(entry.getKey());
+            handledKeys.add(name);
             if (!(entry.getValue() instanceof ArrayNode order)) {
-                throw PatchFault.malformed(entry.getKey() + " must be a list");
+                throw PatchException.malformed(entry.getKey() + " must be a list");
             }
             if (patch.path(name).isNull()) {
                 original.remove(name);
                 continue;
             }
-            Field field = field(schema, name);
-            ArrayNode before = list(original.path(name));
-            ArrayNode changes = list(patch.path(name));
-            if (before.isEmpty() && changes.isEmpty()) {
+            SchemaField field = fieldOf(schema, name);
+            ArrayNode before = arrayOrEmpty(original.path(name));
+            ArrayNode patchItems = arrayOrEmpty(patch.path(name));
+            if (before.isEmpty() && patchItems.isEmpty()) {
                 continue;
             }
-            Merged merged =
+            MergedList merged =
                     patch.has(name)
-                            ? mergeList(field, before, changes)
-                            : new Merged(before, before);
-            ListOrder listOrder = new ListOrder(field.merge().key());
-            original.set(name, listOrder.arrange(merged.list(), order, merged.places()));
+                            ? mergeList(field, before, patchItems)
+                            : new MergedList(before, before);
+            MergedListOrder listOrder = new MergedListOrder(field.mergeRule().mergeKey());
+            original.set(name, listOrder.arrange(merged.list(), order, merged.referenceOrder()));
         }
-        return done;
+        return handledKeys;
     }
 
     private static void mergeField(
             Schema schema, ObjectNode original, String name, JsonNode value) {
-        if (name.startsWith(Directives.DELETE_FROM)) {
-            deleteFrom(original, name.substring(Directives.DELETE_FROM.length()), value);
+        if (name.startsWith(PatchDirectives.DELETE_FROM_PRIMITIVE_LIST)) {
+            deleteFrom(original, name.substring(PatchDirectives.DELETE_FROM_PRIMITIVE_LIST.length()), value);
             return;
         }
         JsonNode before = original.path(name);
         if (value.isNull()) {
             original.remove(name);
         } else if (before.isMissingNode() || before.getNodeType() != value.getNodeType()) {
-            original.set(name, Directives.dropped(value));
+            original.set(name, PatchDirectives.strip(value));
         } else if (before instanceof ObjectNode object && value instanceof ObjectNode change) {
-            Field field = field(schema, name);
+            SchemaField field = fieldOf(schema, name);
             original.set(
                     name,
-                    field.merge().strategy() == Strategy.REPLACE
+                    field.mergeRule().strategy() == Strategy.REPLACE
                             ? value
                             : mergeObject(field.schema(), object, change));
-        } else if (before instanceof ArrayNode items && value instanceof ArrayNode changes) {
-            original.set(name, mergeList(field(schema, name), items, changes).list());
+        } else if (before instanceof ArrayNode items && value instanceof ArrayNode patchItems) {
+            original.set(name, mergeList(fieldOf(schema, name), items, patchItems).list());
         } else {
             original.set(name, value);
         }
@@ -156,141 +156,141 @@ public final class StrategicMergePatch {
         if (!(original.path(name) instanceof ArrayNode items)) {
             return;
         }
-        ArrayNode kept = JsonNodeFactory.instance.arrayNode();
-        Set<String> deleted = ListOrder.OF_SCALARS.positions(values).keySet();
+        ArrayNode retained = JsonNodeFactory.instance.arrayNode();
+        Set<String> deleted = MergedListOrder.OF_SCALARS.positions(values).keySet();
         for (JsonNode item : items) {
-            if (!deleted.contains(ListOrder.OF_SCALARS.identity(item))) {
-                kept.add(item);
+            if (!deleted.contains(MergedListOrder.OF_SCALARS.identity(item))) {
+                retained.add(item);
             }
         }
-        original.set(name, kept);
+        original.set(name, retained);
     }
 
     /**
  * The result of merging a list.
- * @param places the list whose order decides how patched and unpatched items interleave
+ * @param referenceOrder the list whose order decides how patched and unpatched items interleave
  */
-    private record Merged(ArrayNode list, ArrayNode places) {}
+    private record MergedList(ArrayNode list, ArrayNode referenceOrder) {}
 
     /**
  * Merges or replaces a list according to the field's patch strategy. May modify {@code items}.
  */
-    private static Merged mergeList(Field field, ArrayNode items, ArrayNode changes) {
-        if (field.merge().strategy() != Strategy.MERGE) {
-            return new Merged(changes, items);
+    private static MergedList mergeList(SchemaField field, ArrayNode items, ArrayNode patchItems) {
+        if (field.mergeRule().strategy() != Strategy.MERGE) {
+            return new MergedList(patchItems, items);
         }
-        if (items.isEmpty() && changes.isEmpty()) {
-            return new Merged(items, items);
+        if (items.isEmpty() && patchItems.isEmpty()) {
+            return new MergedList(items, items);
         }
-        JsonNode sample = changes.isEmpty() ? items.get(0) : changes.get(0);
+        JsonNode sample = patchItems.isEmpty() ? items.get(0) : patchItems.get(0);
         return sample.isObject()
-                ? mergeObjects(field, items, changes)
-                : mergeScalars(items, changes);
+                ? mergeObjectList(field, items, patchItems)
+                : mergeScalarList(items, patchItems);
     }
 
-    private static Merged mergeScalars(ArrayNode items, ArrayNode changes) {
+    private static MergedList mergeScalarList(ArrayNode items, ArrayNode patchItems) {
         ArrayNode merged = JsonNodeFactory.instance.arrayNode();
         Set<String> seen = new HashSet<>();
-        for (ArrayNode list : List.of(items, changes)) {
+        for (ArrayNode list : List.of(items, patchItems)) {
             for (JsonNode item : list) {
-                if (seen.add(ListOrder.OF_SCALARS.identity(item))) {
+                if (seen.add(MergedListOrder.OF_SCALARS.identity(item))) {
                     merged.add(item);
                 }
             }
         }
-        return new Merged(ListOrder.OF_SCALARS.arrange(merged, changes, items), items);
+        return new MergedList(MergedListOrder.OF_SCALARS.arrange(merged, patchItems, items), items);
     }
 
-    private static Merged mergeObjects(Field field, ArrayNode items, ArrayNode changes) {
-        String key = field.merge().key();
+    private static MergedList mergeObjectList(SchemaField field, ArrayNode items, ArrayNode patchItems) {
+        String key = field.mergeRule().mergeKey();
         if (key.isEmpty()) {
-            throw PatchFault.malformed("a merged list of objects has no merge key in its schema");
+            throw PatchException.malformed("a merged list of objects has no merge key in its schema");
         }
-        int before = items.size();
-        List<ObjectNode> plain = plainChanges(items, changes, key);
+        int originalSize = items.size();
+        List<ObjectNode> regularItems = applyListDirectives(items, patchItems, key);
         Schema itemSchema =
-                field.schema().resolved() instanceof Sequence list
+                field.schema().resolved() instanceof ArraySchema list
                         ? list.items()
                         : new Schema.Any(false);
         ArrayNode order = JsonNodeFactory.instance.arrayNode();
-        for (ObjectNode change : plain) {
-            order.add(keyed(change, key).deepCopy());
+        for (ObjectNode change : regularItems) {
+            order.add(requireMergeKey(change, key).deepCopy());
         }
-        mergeItems(itemSchema, items, plain, new ListOrder(key));
+        mergeItems(itemSchema, items, regularItems, new MergedListOrder(key));
         // As in Kubernetes, new items count as part of the original order for as many positions as
         // deletions have freed.
-        ArrayNode places = JsonNodeFactory.instance.arrayNode();
-        for (int i = 0; i < Math.min(before, items.size()); i++) {
-            places.add(items.get(i));
+        ArrayNode referenceOrder = JsonNodeFactory.instance.arrayNode();
+        for (int i = 0; i < Math.min(originalSize, items.size()); i++) {
+            referenceOrder.add(items.get(i));
         }
-        return new Merged(new ListOrder(key).arrange(items, order, places), places);
+        return new MergedList(new MergedListOrder(key).arrange(items, order, referenceOrder), referenceOrder);
     }
 
     /**
  * Applies the {@code $patch} directives of a list to {@code items}, and returns the patch items without a directive.
  */
-    private static List<ObjectNode> plainChanges(ArrayNode items, ArrayNode changes, String key) {
-        List<ObjectNode> plain = new ArrayList<>();
-        var order = new ListOrder(key);
+    private static List<ObjectNode> applyListDirectives(ArrayNode items, ArrayNode patchItems, String key) {
+        List<ObjectNode> regularItems = new ArrayList<>();
+        var order = new MergedListOrder(key);
         Set<String> deleted = new HashSet<>();
-        for (JsonNode change : changes) {
+        for (JsonNode change : patchItems) {
             if (!(change instanceof ObjectNode object)) {
-                throw PatchFault.malformed("expected an object as list item, but got " + change);
+                throw PatchException.malformed("expected an object as list item, but got " + change);
             }
-            switch (object.path(Directives.PATCH).asText()) {
-                case "" -> plain.add(object);
+            switch (object.path(PatchDirectives.PATCH).asText()) {
+                case "" -> regularItems.add(object);
                 case "replace" -> items.removeAll();
-                case "delete" -> deleted.add(order.identity(keyed(object, key)));
+                case "delete" -> deleted.add(order.identity(requireMergeKey(object, key)));
                 case "merge" ->
-                        throw PatchFault.malformed("$patch: merge has no meaning in a list");
-                default -> throw Directives.unknown(object.path(Directives.PATCH).asText());
+                        throw PatchException.malformed("$patch: merge has no meaning in a list");
+                default -> throw PatchDirectives.unknownDirective(object.path(PatchDirectives.PATCH).asText());
             }
         }
         items.removeIf(item -> deleted.contains(order.identity(item)));
-        return plain;
+        return regularItems;
     }
 
     private static void mergeItems(
-            Schema schema, ArrayNode merged, List<ObjectNode> changes, ListOrder order) {
+            Schema schema, ArrayNode merged, List<ObjectNode> patchItems, MergedListOrder order) {
         Map<String, Integer> positions = order.positions(merged);
         Map<String, Integer> repetitions = new HashMap<>();
-        for (ObjectNode change : changes) {
+        for (ObjectNode change : patchItems) {
             String identity = order.identity(change);
             if (repetitions.merge(identity, 1, Integer::sum) > MAX_KEY_REPETITIONS) {
-                throw PatchFault.malformed(
+                throw PatchException.malformed(
                         "a list names %s %s more than %d times"
                                 .formatted(order.key(), identity, MAX_KEY_REPETITIONS));
             }
             Integer index = positions.putIfAbsent(identity, merged.size());
             if (index == null) {
-                merged.add(Directives.dropped(change));
+                merged.add(PatchDirectives.strip(change));
             } else {
                 merged.set(index, mergeObject(schema, (ObjectNode) merged.get(index), change));
             }
         }
     }
 
-    private static ObjectNode keyed(ObjectNode item, String key) {
+    private static ObjectNode requireMergeKey(ObjectNode item, String key) {
         if (!item.has(key)) {
-            throw PatchFault.malformed(item + " does not contain declared merge key: " + key);
+            throw PatchException.malformed(item + " does not contain declared merge key: " + key);
         }
         return item;
     }
 
-    private static ArrayNode list(JsonNode node) {
+    private static ArrayNode arrayOrEmpty(JsonNode node) {
         return node instanceof ArrayNode array ? array : JsonNodeFactory.instance.arrayNode();
     }
 
     /**
  * Returns the declared field, or a placeholder without a merge strategy.
  */
-    private static Field field(Schema schema, String name) {
-        if (schema.resolved() instanceof Structure structure) {
-            Field declared = structure.fields().get(name);
+    private static SchemaField fieldOf(Schema schema, String name) {
+        if (schema.resolved() instanceof ObjectSchema objectSchema) {
+            SchemaField declared = objectSchema.fields().get(name);
             return declared != null
                     ? declared
-                    : Field.of(structure.field(name).orElse(new Schema.Any(false)), "");
+                    : SchemaField.of(objectSchema.field(name).orElse(new Schema.Any(false)), "");
         }
-        return new Field(new Schema.Any(false), "", Optional.empty(), MergeRule.NONE);
+        return new SchemaField(new Schema.Any(false), "", Optional.empty(), MergeRule.NONE);
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses JSON and YAML from clients, and stops at {@link TreeLimits} before the tree is built. A
+ * Parses JSON and YAML from clients, and stops at {@link JsonTreeLimits} before the tree is built. A
  * whole number such as {@code 1.0} becomes {@code 1}, since Go cannot decode the former into an
  * integer field. The static methods are thread-safe.
  */
@@ -36,13 +36,13 @@ public final class BoundedParser {
                     .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
                     .streamReadConstraints(
                             StreamReadConstraints.builder()
-                                    .maxNameLength(4 * TreeLimits.MAX_NAME_LENGTH)
+                                    .maxNameLength(4 * JsonTreeLimits.MAX_NAME_LENGTH)
                                     .build())
                     .build();
     private static final YAMLFactory YAML = new YAMLFactory();
 
     private final JsonParser parser;
-    private int values;
+    private int valueCount;
 
     private BoundedParser(JsonParser parser) {
         this.parser = parser;
@@ -52,12 +52,12 @@ public final class BoundedParser {
  * Parses a single JSON value. Returns a missing node for empty input.
  * @throws IOException if the text is malformed or exceeds a limit
  */
-    public static JsonNode json(byte[] text) throws IOException {
+    public static JsonNode parseJson(byte[] text) throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             JsonNode value =
                     parser.nextToken() == null
                             ? NODES.missingNode()
-                            : new BoundedParser(parser).document();
+                            : new BoundedParser(parser).readDocument();
             if (parser.nextToken() != null) {
                 throw new JsonParseException(parser, "more text follows the first value");
             }
@@ -69,7 +69,7 @@ public final class BoundedParser {
  * Parses a YAML stream and returns its non-empty documents.
  * @throws IOException if the text is malformed, exceeds a limit or contains an alias
  */
-    public static List<JsonNode> yaml(byte[] text) throws IOException {
+    public static List<JsonNode> parseYaml(byte[] text) throws IOException {
         int lineLength = 0;
         for (byte character : text) {
             lineLength = character == '\n' ? 0 : lineLength + 1;
@@ -88,84 +88,84 @@ public final class BoundedParser {
             var reader = new BoundedParser(parser);
             List<JsonNode> documents = new ArrayList<>();
             while (parser.nextToken() != null) {
-                documents.add(reader.document());
+                documents.add(reader.readDocument());
             }
             documents.removeIf(JsonNode::isNull);
             return documents;
         }
     }
 
-    private JsonNode document() throws IOException {
-        JsonNode tree = value(0);
-        Optional<String> problem = new TreeLimits().check(tree);
+    private JsonNode readDocument() throws IOException {
+        JsonNode tree = readValue(0);
+        Optional<String> problem = new JsonTreeLimits().check(tree);
         if (problem.isPresent()) {
-            throw refusal(problem.get());
+            throw parseError(problem.get());
         }
         return tree;
     }
 
-    private JsonNode value(int depth) throws IOException {
-        if (++values > TreeLimits.MAX_VALUES) {
-            throw refusal("has more than " + TreeLimits.MAX_VALUES + " values");
+    private JsonNode readValue(int depth) throws IOException {
+        if (++valueCount > JsonTreeLimits.MAX_VALUES) {
+            throw parseError("has more than " + JsonTreeLimits.MAX_VALUES + " values");
         }
-        if (depth > TreeLimits.MAX_DEPTH) {
-            throw refusal("has more than " + TreeLimits.MAX_DEPTH + " levels of nesting");
+        if (depth > JsonTreeLimits.MAX_DEPTH) {
+            throw parseError("has more than " + JsonTreeLimits.MAX_DEPTH + " levels of nesting");
         }
         if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-            throw refusal(
+            throw parseError(
                     "has a YAML alias; write the value out, or use kubectl, which expands aliases");
         }
         return switch (parser.currentToken()) {
-            case START_OBJECT -> object(depth);
-            case START_ARRAY -> array(depth);
+            case START_OBJECT -> readObject(depth);
+            case START_ARRAY -> readArray(depth);
             case VALUE_STRING -> NODES.textNode(parser.getText());
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> readNumber();
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
             case VALUE_NULL -> NODES.nullNode();
-            case null, default -> throw refusal("has a value that JSON cannot express");
+            case null, default -> throw parseError("has a value that JSON cannot express");
         };
     }
 
-    private JsonNode object(int depth) throws IOException {
+    private JsonNode readObject(int depth) throws IOException {
         ObjectNode object = NODES.objectNode();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            if (object.replace(name, value(depth + 1)) != null) {
+            if (object.replace(name, readValue(depth + 1)) != null) {
                 throw new JsonParseException(parser, "Duplicate field '" + name + "'");
             }
         }
         return object;
     }
 
-    private JsonNode array(int depth) throws IOException {
+    private JsonNode readArray(int depth) throws IOException {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            array.add(value(depth + 1));
+            array.add(readValue(depth + 1));
         }
         return array;
     }
 
-    private JsonNode number() throws IOException {
+    private JsonNode readNumber() throws IOException {
         if (parser.getTextLength() > MAX_NUMBER_LENGTH) {
-            throw refusal("has a number of more than " + MAX_NUMBER_LENGTH + " characters");
+            throw parseError("has a number of more than " + MAX_NUMBER_LENGTH + " characters");
         }
         if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
             return parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                     ? NODES.numberNode(parser.getBigIntegerValue())
-                    : integer(parser.getLongValue());
+                    : integerNode(parser.getLongValue());
         }
         double value = parser.getDoubleValue();
         return value == Math.rint(value) && Math.abs(value) < 0x1p63
-                ? integer((long) value)
+                ? integerNode((long) value)
                 : NODES.numberNode(value);
     }
 
-    private static JsonNode integer(long value) {
+    private static JsonNode integerNode(long value) {
         return value == (int) value ? NODES.numberNode((int) value) : NODES.numberNode(value);
     }
 
-    private JsonParseException refusal(String problem) {
+    private JsonParseException parseError(String problem) {
         return new JsonParseException(parser, "the document " + problem);
     }
 }

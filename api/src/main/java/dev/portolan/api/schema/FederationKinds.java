@@ -10,7 +10,7 @@ import java.util.Set;
  * The kinds that the control cluster serves: most built-in Kubernetes kinds, plus the bundled CRDs.
  */
 final class FederationKinds {
-    private static final List<String> OWN =
+    private static final List<String> CRD_FILES =
             List.of(
                     "memberclusters",
                     "placementpolicies",
@@ -32,7 +32,7 @@ final class FederationKinds {
     /**
  * Built-in types that are not served, because no controller in the control cluster would act on them.
  */
-    private static final Set<ResourceType> IN_MEMBERS_ONLY =
+    private static final Set<ResourceType> MEMBER_ONLY_TYPES =
             Set.of(
                     ResourceType.PODS,
                     ResourceType.NODES,
@@ -44,9 +44,9 @@ final class FederationKinds {
     private FederationKinds() {}
 
     static List<ServedKind> served() {
-        List<ServedKind> kinds = new ArrayList<>(StandardKinds.all());
-        kinds.removeIf(kind -> IN_MEMBERS_ONLY.contains(kind.type()));
-        kinds.addAll(DefinitionFiles.read(OWN));
+        List<ServedKind> kinds = new ArrayList<>(BuiltInKinds.all());
+        kinds.removeIf(kind -> MEMBER_ONLY_TYPES.contains(kind.type()));
+        kinds.addAll(BundledCrds.read(CRD_FILES));
         return kinds;
     }
 }

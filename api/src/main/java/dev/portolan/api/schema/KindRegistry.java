@@ -14,20 +14,20 @@ import java.util.Optional;
  * in several versions; the first of them is preferred.
  */
 public final class KindRegistry {
-    private record Path(ResourceType type, String version) {}
+    private record PathKey(ResourceType type, String version) {}
 
-    private record Name(String apiVersion, String kind) {}
+    private record KindKey(String apiVersion, String kind) {}
 
     private final List<ServedKind> kinds;
-    private final Map<Path, ServedKind> byPath = new LinkedHashMap<>();
-    private final Map<Name, ServedKind> byName = new LinkedHashMap<>();
+    private final Map<PathKey, ServedKind> byPath = new LinkedHashMap<>();
+    private final Map<KindKey, ServedKind> byName = new LinkedHashMap<>();
     private final Map<ResourceType, ServedKind> preferred = new LinkedHashMap<>();
 
     private KindRegistry(List<ServedKind> kinds) {
         this.kinds = List.copyOf(kinds);
         for (ServedKind kind : kinds) {
-            if (byPath.put(new Path(kind.type(), kind.version()), kind) != null
-                    || byName.put(new Name(kind.apiVersion(), kind.kind()), kind) != null) {
+            if (byPath.put(new PathKey(kind.type(), kind.version()), kind) != null
+                    || byName.put(new KindKey(kind.apiVersion(), kind.kind()), kind) != null) {
                 throw new IllegalArgumentException(
                         kind.apiVersion() + " " + kind.kind() + " is served twice");
             }
@@ -47,29 +47,29 @@ public final class KindRegistry {
  * Returns the control cluster's registry: Portolan's kinds, the MCS kinds, and the built-in kinds that it propagates.
  */
     public static KindRegistry federation() {
-        return Federation.REGISTRY;
+        return FederationHolder.REGISTRY;
     }
 
     /**
  * Returns a simulated member's registry: the built-in kinds, the MCS kinds, volume snapshots and volume groups.
  */
     public static KindRegistry member() {
-        return Member.REGISTRY;
+        return MemberHolder.REGISTRY;
     }
 
     /**
  * Returns a copy with the kinds appended, replacing any that are already served.
  * @throws IllegalArgumentException if two of the new kinds have the same name or path
  */
-    public KindRegistry withKinds(List<ServedKind> more) {
+    public KindRegistry withKinds(List<ServedKind> additional) {
         List<ServedKind> all = new ArrayList<>(kinds);
         all.removeIf(kind ->
-                more.stream()
+                additional.stream()
                         .anyMatch(other ->
                                 other.apiVersion().equals(kind.apiVersion())
                                         && (other.kind().equals(kind.kind())
                                                 || other.type().equals(kind.type()))));
-        all.addAll(more);
+        all.addAll(additional);
         return new KindRegistry(all);
     }
 
@@ -113,14 +113,14 @@ public final class KindRegistry {
  * Returns the kind served at {@code /apis/GROUP/VERSION/PLURAL}.
  */
     public Optional<ServedKind> byPath(String group, String version, String plural) {
-        return Optional.ofNullable(byPath.get(new Path(new ResourceType(group, plural), version)));
+        return Optional.ofNullable(byPath.get(new PathKey(new ResourceType(group, plural), version)));
     }
 
     /**
  * Returns the kind that a manifest's {@code apiVersion} and {@code kind} refer to.
  */
     public Optional<ServedKind> byKind(String apiVersion, String kind) {
-        return Optional.ofNullable(byName.get(new Name(apiVersion, kind)));
+        return Optional.ofNullable(byName.get(new KindKey(apiVersion, kind)));
     }
 
     /**
@@ -133,11 +133,11 @@ public final class KindRegistry {
     /**
  * A lazy initialization holder, because loading the schemas is slow.
  */
-    private static final class Federation {
+    private static final class FederationHolder {
         static final KindRegistry REGISTRY = new KindRegistry(FederationKinds.served());
     }
 
-    private static final class Member {
+    private static final class MemberHolder {
         static final KindRegistry REGISTRY = new KindRegistry(MemberKinds.served());
     }
 }

@@ -20,7 +20,7 @@ final class KubernetesSchemas {
     static final String RESOURCE = "kubernetes-schemas.json.gz";
     static final String OBJECT_META = "v1.ObjectMeta";
     private static final ObjectNode DEFINITIONS = load();
-    private static final Function<String, Schema> READ = SchemaReader.definitions(DEFINITIONS);
+    private static final Function<String, Schema> RESOLVER = SchemaReader.cachingResolver(DEFINITIONS);
 
     private KubernetesSchemas() {}
 
@@ -29,13 +29,13 @@ final class KubernetesSchemas {
  * @throws IllegalArgumentException if the definition does not exist
  */
     static Schema schema(String name) {
-        return READ.apply(name);
+        return RESOLVER.apply(name);
     }
 
     /**
  * Returns a copy of a definition's JSON.
  */
-    static JsonNode source(String name) {
+    static JsonNode rawDefinition(String name) {
         return DEFINITIONS.required(name).deepCopy();
     }
 

@@ -10,9 +10,9 @@ final class MemberKinds {
     private MemberKinds() {}
 
     static List<ServedKind> served() {
-        List<ServedKind> kinds = new ArrayList<>(StandardKinds.all());
+        List<ServedKind> kinds = new ArrayList<>(BuiltInKinds.all());
         kinds.addAll(
-                DefinitionFiles.read(
+                BundledCrds.read(
                         List.of(
                                 "volumesnapshots",
                                 "volumegroups",

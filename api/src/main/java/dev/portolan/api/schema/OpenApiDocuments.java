@@ -11,9 +11,9 @@ import java.util.Optional;
  */
 public final class OpenApiDocuments {
     private final byte[] index;
-    private final Map<String, Rendered> documents;
+    private final Map<String, RenderedDocument> documents;
 
-    private OpenApiDocuments(byte[] index, Map<String, Rendered> documents) {
+    private OpenApiDocuments(byte[] index, Map<String, RenderedDocument> documents) {
         this.index = index;
         this.documents = documents;
     }
@@ -24,14 +24,14 @@ public final class OpenApiDocuments {
  * @param hash the SHA-256 of the bytes, in hexadecimal
  */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    public record Rendered(byte[] json, String hash) {}
+    public record RenderedDocument(byte[] json, String hash) {}
 
     /**
  * Renders all documents, which takes a few hundred milliseconds.
  */
     public static OpenApiDocuments of(KindRegistry registry) {
-        Map<String, Rendered> documents = OpenApiRenderer.documents(registry);
-        return new OpenApiDocuments(OpenApiRenderer.index(documents), documents);
+        Map<String, RenderedDocument> documents = OpenApiRenderer.renderAll(registry);
+        return new OpenApiDocuments(OpenApiRenderer.renderIndex(documents), documents);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class OpenApiDocuments {
  * Returns the document of a group version.
  * @param path a path such as {@code api/v1} or {@code apis/apps/v1}
  */
-    public Optional<Rendered> document(String path) {
+    public Optional<RenderedDocument> document(String path) {
         return Optional.ofNullable(documents.get(path));
     }
 }

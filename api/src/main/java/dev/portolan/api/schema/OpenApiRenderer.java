@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.OpenApiDocuments.Rendered;
+import dev.portolan.api.schema.OpenApiDocuments.RenderedDocument;
 import dev.portolan.model.resource.Json;
 
 import java.security.MessageDigest;
@@ -28,26 +28,26 @@ final class OpenApiRenderer {
             List.of("dryRun", "fieldManager", "fieldValidation", "force");
 
     private final Map<String, ObjectNode> schemas = new TreeMap<>();
-    private final Deque<Schema.Ref> open = new ArrayDeque<>();
-    private final SchemaWriter writer = new SchemaWriter(open::add);
+    private final Deque<Schema.Ref> pendingRefs = new ArrayDeque<>();
+    private final SchemaWriter writer = new SchemaWriter(pendingRefs::add);
     private final ObjectNode paths = JsonNodeFactory.instance.objectNode();
 
     private OpenApiRenderer() {}
 
-    static Map<String, Rendered> documents(KindRegistry registry) {
-        Map<String, Rendered> documents = new LinkedHashMap<>();
+    static Map<String, RenderedDocument> renderAll(KindRegistry registry) {
+        Map<String, RenderedDocument> documents = new LinkedHashMap<>();
         for (String group : registry.groups()) {
             for (String version : registry.versions(group)) {
                 ObjectNode document =
-                        new OpenApiRenderer().document(registry.kinds(group, version));
-                byte[] json = bytes(document);
-                documents.put(root(group, version), new Rendered(json, hash(json)));
+                        new OpenApiRenderer().renderDocument(registry.kinds(group, version));
+                byte[] json = serialize(document);
+                documents.put(groupVersionPath(group, version), new RenderedDocument(json, sha256(json)));
             }
         }
         return Map.copyOf(documents);
     }
 
-    static byte[] index(Map<String, Rendered> documents) {
+    static byte[] renderIndex(Map<String, RenderedDocument> documents) {
         ObjectNode index = JsonNodeFactory.instance.objectNode();
         ObjectNode paths = index.putObject("paths");
         new TreeMap<>(documents)
@@ -56,17 +56,17 @@ final class OpenApiRenderer {
                                 .put(
                                         "serverRelativeURL",
                                         "/openapi/v3/" + path + "?hash=" + document.hash()));
-        return bytes(index);
+        return serialize(index);
     }
 
-    private static String root(String group, String version) {
+    private static String groupVersionPath(String group, String version) {
         return group.isEmpty() ? "api/" + version : "apis/" + group + "/" + version;
     }
 
-    private ObjectNode document(List<ServedKind> kinds) {
-        kinds.forEach(this::kind);
-        while (!open.isEmpty()) {
-            Schema.Ref ref = open.remove();
+    private ObjectNode renderDocument(List<ServedKind> kinds) {
+        kinds.forEach(this::addKind);
+        while (!pendingRefs.isEmpty()) {
+            Schema.Ref ref = pendingRefs.remove();
             if (!schemas.containsKey(ref.name())) {
                 schemas.put(ref.name(), JsonNodeFactory.instance.objectNode());
                 ObjectNode schema = writer.write(definition(ref));
@@ -81,8 +81,8 @@ final class OpenApiRenderer {
         document.put("openapi", "3.0.0");
         document.putObject("info").put("title", "Portolan").put("version", "v0.1.0");
         document.set("paths", paths);
-        ObjectNode all = document.putObject("components").putObject("schemas");
-        schemas.forEach(all::set);
+        ObjectNode componentSchemas = document.putObject("components").putObject("schemas");
+        schemas.forEach(componentSchemas::set);
         return document;
     }
 
@@ -90,36 +90,36 @@ final class OpenApiRenderer {
  * Returns the referenced definition, ignoring any atomicity override on the reference.
  */
     private static Schema definition(Schema.Ref ref) {
-        return ref.atomic().isPresent() ? KubernetesSchemas.schema(ref.name()) : ref.resolved();
+        return ref.atomicOverride().isPresent() ? KubernetesSchemas.schema(ref.name()) : ref.resolved();
     }
 
-    private void kind(ServedKind kind) {
+    private void addKind(ServedKind kind) {
         ObjectNode schema = writer.write(kind.schema().resolved());
         schema.put("description", kind.description());
-        names(kind, kind.kind(), schema.putArray("x-kubernetes-group-version-kind").addObject());
-        schemas.put(kind.definition(), schema);
-        schemas.put(kind.definition() + "List", list(kind));
+        putGroupVersionKind(kind, kind.kind(), schema.putArray("x-kubernetes-group-version-kind").addObject());
+        schemas.put(kind.definitionName(), schema);
+        schemas.put(kind.definitionName() + "List", listSchema(kind));
 
-        String root = "/" + root(kind.group(), kind.version());
+        String root = "/" + groupVersionPath(kind.group(), kind.version());
         String collection =
                 kind.namespaced()
                         ? root + "/namespaces/{namespace}/" + kind.plural()
                         : root + "/" + kind.plural();
-        ObjectNode many = paths.putObject(collection);
-        operation(kind, many, "get", "list", List.of("labelSelector", "fieldSelector", "limit"));
-        operation(kind, many, "post", "post", PATCH_PARAMETERS.subList(0, 3));
-        ObjectNode one = paths.putObject(collection + "/{name}");
-        operation(kind, one, "get", "get", List.of());
-        operation(kind, one, "put", "put", PATCH_PARAMETERS.subList(0, 3));
-        operation(kind, one, "patch", "patch", PATCH_PARAMETERS);
-        operation(kind, one, "delete", "delete", List.of("dryRun", "propagationPolicy"));
+        ObjectNode collectionPath = paths.putObject(collection);
+        addOperation(kind, collectionPath, "get", "list", List.of("labelSelector", "fieldSelector", "limit"));
+        addOperation(kind, collectionPath, "post", "post", PATCH_PARAMETERS.subList(0, 3));
+        ObjectNode objectPath = paths.putObject(collection + "/{name}");
+        addOperation(kind, objectPath, "get", "get", List.of());
+        addOperation(kind, objectPath, "put", "put", PATCH_PARAMETERS.subList(0, 3));
+        addOperation(kind, objectPath, "patch", "patch", PATCH_PARAMETERS);
+        addOperation(kind, objectPath, "delete", "delete", List.of("dryRun", "propagationPolicy"));
         if (kind.hasStatus()) {
             ObjectNode status = paths.putObject(collection + "/{name}/status");
-            operation(kind, status, "patch", "patch", PATCH_PARAMETERS);
+            addOperation(kind, status, "patch", "patch", PATCH_PARAMETERS);
         }
     }
 
-    private ObjectNode list(ServedKind kind) {
+    private ObjectNode listSchema(ServedKind kind) {
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         list.put("type", "object").put("description", "A list of " + kind.kind() + " objects.");
         ObjectNode properties = list.putObject("properties");
@@ -130,14 +130,14 @@ final class OpenApiRenderer {
                 .putObject("items")
                 .put("type", "array")
                 .putObject("items")
-                .put("$ref", "#/components/schemas/" + kind.definition());
+                .put("$ref", "#/components/schemas/" + kind.definitionName());
         list.putArray("required").add("items");
         String name = kind.names().listKind();
-        names(kind, name, list.putArray("x-kubernetes-group-version-kind").addObject());
+        putGroupVersionKind(kind, name, list.putArray("x-kubernetes-group-version-kind").addObject());
         return list;
     }
 
-    private static void operation(
+    private static void addOperation(
             ServedKind kind,
             ObjectNode path,
             String method,
@@ -145,9 +145,9 @@ final class OpenApiRenderer {
             List<String> parameters) {
         ObjectNode operation = path.putObject(method);
         operation.put("x-kubernetes-action", action);
-        names(kind, kind.kind(), operation.putObject("x-kubernetes-group-version-kind"));
-        ArrayNode declared = operation.putArray("parameters");
-        parameters.forEach(name -> parameter(declared, name));
+        putGroupVersionKind(kind, kind.kind(), operation.putObject("x-kubernetes-group-version-kind"));
+        ArrayNode parameterNodes = operation.putArray("parameters");
+        parameters.forEach(name -> addParameter(parameterNodes, name));
         if (method.equals("patch")) {
             ObjectNode content = operation.putObject("requestBody").putObject("content");
             patchTypes(kind).forEach(content::putObject);
@@ -162,7 +162,7 @@ final class OpenApiRenderer {
                 .put(
                         "$ref",
                         "#/components/schemas/"
-                                + kind.definition()
+                                + kind.definitionName()
                                 + (action.equals("list") ? "List" : ""));
     }
 
@@ -170,19 +170,19 @@ final class OpenApiRenderer {
         String json = "application/json-patch+json";
         String merge = "application/merge-patch+json";
         String apply = "application/apply-patch+yaml";
-        return kind.takesStrategicMergePatch()
+        return kind.supportsStrategicMergePatch()
                 ? List.of(json, merge, "application/strategic-merge-patch+json", apply)
                 : List.of(json, merge, apply);
     }
 
-    private static void parameter(ArrayNode declared, String name) {
+    private static void addParameter(ArrayNode parameterNodes, String name) {
         String type =
                 switch (name) {
                     case "force" -> "boolean";
                     case "limit" -> "integer";
                     default -> "string";
                 };
-        declared.addObject()
+        parameterNodes.addObject()
                 .put("name", name)
                 .put("in", "query")
                 .putObject("schema")
@@ -190,11 +190,11 @@ final class OpenApiRenderer {
                 .put("uniqueItems", true);
     }
 
-    private static void names(ServedKind kind, String name, ObjectNode node) {
+    private static void putGroupVersionKind(ServedKind kind, String name, ObjectNode node) {
         node.put("group", kind.group()).put("version", kind.version()).put("kind", name);
     }
 
-    private static byte[] bytes(ObjectNode node) {
+    private static byte[] serialize(ObjectNode node) {
         try {
             return Json.mapper().writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
@@ -202,7 +202,7 @@ final class OpenApiRenderer {
         }
     }
 
-    private static String hash(byte[] content) {
+    private static String sha256(byte[] content) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
             return HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT);

@@ -33,12 +33,12 @@ public sealed interface Schema {
     /**
  * The schema of a string, number or boolean.
  * @param format the OpenAPI format, such as {@code date-time}, {@code int64} or {@code byte}; may be empty
- * @param allowed the permitted values; empty to permit any
+ * @param enumValues the permitted values; empty to permit any
  */
     record Scalar(
             Type type,
             String format,
-            List<String> allowed,
+            List<String> enumValues,
             Optional<Pattern> pattern,
             Optional<BigDecimal> minimum,
             Optional<BigDecimal> maximum)
@@ -53,7 +53,7 @@ public sealed interface Schema {
         }
 
         public Scalar {
-            allowed = List.copyOf(allowed);
+            enumValues = List.copyOf(enumValues);
         }
 
         /**
@@ -73,15 +73,15 @@ public sealed interface Schema {
     /**
  * The schema of a JSON object.
  * @param fields the declared fields, in declaration order
- * @param additional the schema of undeclared fields; if empty, they count as unknown fields
+ * @param additionalProperties the schema of undeclared fields; if empty, they count as unknown fields
  */
-    record Structure(
-            SequencedMap<String, Field> fields,
+    record ObjectSchema(
+            SequencedMap<String, SchemaField> fields,
             SequencedSet<String> required,
-            Optional<Schema> additional,
+            Optional<Schema> additionalProperties,
             boolean isAtomic)
             implements Schema {
-        public Structure {
+        public ObjectSchema {
             fields = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(fields));
             required = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(required));
         }
@@ -89,8 +89,8 @@ public sealed interface Schema {
         /**
  * Returns the schema of a map with arbitrary keys.
  */
-        public static Structure map(Schema values, boolean atomic) {
-            return new Structure(
+        public static ObjectSchema map(Schema values, boolean atomic) {
+            return new ObjectSchema(
                     new LinkedHashMap<>(), new LinkedHashSet<>(), Optional.of(values), atomic);
         }
 
@@ -98,20 +98,20 @@ public sealed interface Schema {
  * Returns the schema of a declared or additional field, or empty for an unknown field.
  */
         public Optional<Schema> field(String name) {
-            Field field = fields.get(name);
-            return field == null ? additional : Optional.of(field.schema());
+            SchemaField field = fields.get(name);
+            return field == null ? additionalProperties : Optional.of(field.schema());
         }
     }
 
     /**
  * The schema of a JSON array.
- * @param keys the fields that identify an item, for {@link Relation#MAP} only
+ * @param keys the fields that identify an item, for {@link ListType#MAP} only
  */
-    record Sequence(Schema items, Relation relation, List<String> keys) implements Schema {
+    record ArraySchema(Schema items, ListType listType, List<String> keys) implements Schema {
         /**
  * The values of {@code x-kubernetes-list-type}.
  */
-        public enum Relation {
+        public enum ListType {
             /**
  * The list is replaced as a whole.
  */
@@ -126,17 +126,17 @@ public sealed interface Schema {
             MAP
         }
 
-        public Sequence {
+        public ArraySchema {
             keys = List.copyOf(keys);
-            if ((relation == Relation.MAP) == keys.isEmpty()) {
+            if ((listType == ListType.MAP) == keys.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "list type " + relation + " is inconsistent with the map keys " + keys);
+                        "list type " + listType + " is inconsistent with the map keys " + keys);
             }
         }
 
         @Override
         public boolean isAtomic() {
-            return relation == Relation.ATOMIC;
+            return listType == ListType.ATOMIC;
         }
     }
 
@@ -152,17 +152,17 @@ public sealed interface Schema {
     final class Ref implements Schema {
         private final String name;
         private final Supplier<Schema> target;
-        private final Optional<Boolean> atomic;
+        private final Optional<Boolean> atomicOverride;
         private volatile @Nullable Schema resolved;
 
         /**
  * @param target supplies the definition on first use
- * @param atomic if present, overrides whether the definition is atomic
+ * @param atomicOverride if present, overrides whether the definition is atomic
  */
-        public Ref(String name, Supplier<Schema> target, Optional<Boolean> atomic) {
+        public Ref(String name, Supplier<Schema> target, Optional<Boolean> atomicOverride) {
             this.name = name;
             this.target = target;
-            this.atomic = atomic;
+            this.atomicOverride = atomicOverride;
         }
 
         public String name() {
@@ -172,30 +172,30 @@ public sealed interface Schema {
         /**
  * Returns the atomicity that this reference sets in place of its definition's, if any.
  */
-        public Optional<Boolean> atomic() {
-            return atomic;
+        public Optional<Boolean> atomicOverride() {
+            return atomicOverride;
         }
 
         @Override
         public Schema resolved() {
-            Schema known = resolved;
-            if (known == null) {
-                known =
-                        atomic.map(a -> withRelation(target.get().resolved(), a))
+            Schema result = resolved;
+            if (result == null) {
+                result =
+                        atomicOverride.map(override -> withAtomicity(target.get().resolved(), override))
                                 .orElseGet(() -> target.get().resolved());
-                resolved = known;
+                resolved = result;
             }
-            return known;
+            return result;
         }
 
-        private static Schema withRelation(Schema schema, boolean atomic) {
+        private static Schema withAtomicity(Schema schema, boolean atomic) {
             return switch (schema) {
-                case Structure s -> new Structure(s.fields(), s.required(), s.additional(), atomic);
-                case Sequence s ->
-                        atomic ? new Sequence(s.items(), Sequence.Relation.ATOMIC, List.of()) : s;
+                case ObjectSchema original -> new ObjectSchema(original.fields(), original.required(), original.additionalProperties(), atomic);
+                case ArraySchema original ->
+                        atomic ? new ArraySchema(original.items(), ArraySchema.ListType.ATOMIC, List.of()) : original;
                 case Any ignored -> new Any(atomic);
                 case Scalar scalar -> scalar;
-                case Ref ref -> withRelation(ref.resolved(), atomic);
+                case Ref ref -> withAtomicity(ref.resolved(), atomic);
             };
         }
 
@@ -206,7 +206,7 @@ public sealed interface Schema {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Ref ref && name.equals(ref.name) && atomic.equals(ref.atomic);
+            return other instanceof Ref ref && name.equals(ref.name) && atomicOverride.equals(ref.atomicOverride);
         }
 
         @Override

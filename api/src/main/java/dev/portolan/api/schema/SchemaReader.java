@@ -3,10 +3,10 @@ package dev.portolan.api.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.Field.MergeRule;
+import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.Schema.Scalar;
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -24,14 +24,14 @@ import java.util.regex.PatternSyntaxException;
  * Parses a {@link Schema} from OpenAPI v3 with the Kubernetes extensions that CustomResourceDefinitions use, such as {@code x-kubernetes-list-type}.
  */
 final class SchemaReader {
-    private static final String PREFIX = "#/components/schemas/";
-    private final Function<String, Schema> definitions;
+    private static final String REF_PREFIX = "#/components/schemas/";
+    private final Function<String, Schema> resolver;
 
     /**
- * @param definitions looks up a schema by definition name; called when a reference is first resolved
+ * @param resolver looks up a schema by definition name; called when a reference is first resolved
  */
-    SchemaReader(Function<String, Schema> definitions) {
-        this.definitions = definitions;
+    SchemaReader(Function<String, Schema> resolver) {
+        this.resolver = resolver;
     }
 
     /**
@@ -40,49 +40,49 @@ final class SchemaReader {
  */
     Schema read(JsonNode node) {
         if (node.has("$ref")) {
-            return ref(node.get("$ref").asText(), node);
+            return readRef(node.get("$ref").asText(), node);
         }
         if (node.path("allOf").size() == 1 && node.path("allOf").get(0).has("$ref")) {
-            return ref(node.path("allOf").get(0).get("$ref").asText(), node);
+            return readRef(node.path("allOf").get(0).get("$ref").asText(), node);
         }
         if (node.path("x-kubernetes-int-or-string").asBoolean()) {
-            return scalar(Scalar.Type.INT_OR_STRING, node);
+            return readScalar(Scalar.Type.INT_OR_STRING, node);
         }
         String type = node.path("type").asText();
         String format = node.path("format").asText();
         return switch (type) {
             case "string" ->
                     switch (format) {
-                        case "int-or-string" -> scalar(Scalar.Type.INT_OR_STRING, node);
-                        case "quantity" -> scalar(Scalar.Type.QUANTITY, node);
-                        default -> scalar(Scalar.Type.STRING, node);
+                        case "int-or-string" -> readScalar(Scalar.Type.INT_OR_STRING, node);
+                        case "quantity" -> readScalar(Scalar.Type.QUANTITY, node);
+                        default -> readScalar(Scalar.Type.STRING, node);
                     };
-            case "integer" -> scalar(Scalar.Type.INTEGER, node);
-            case "number" -> scalar(Scalar.Type.NUMBER, node);
-            case "boolean" -> scalar(Scalar.Type.BOOLEAN, node);
-            case "array" -> list(node);
-            case "object" -> object(node);
+            case "integer" -> readScalar(Scalar.Type.INTEGER, node);
+            case "number" -> readScalar(Scalar.Type.NUMBER, node);
+            case "boolean" -> readScalar(Scalar.Type.BOOLEAN, node);
+            case "array" -> readArray(node);
+            case "object" -> readObject(node);
             case "" -> new Schema.Any(!preservesUnknown(node));
             default -> throw new IllegalArgumentException("unknown type \"" + type + "\"");
         };
     }
 
-    private Schema ref(String ref, JsonNode node) {
-        String name = ref.startsWith(PREFIX) ? ref.substring(PREFIX.length()) : ref;
+    private Schema readRef(String ref, JsonNode node) {
+        String name = ref.startsWith(REF_PREFIX) ? ref.substring(REF_PREFIX.length()) : ref;
         Optional<Boolean> atomic =
                 node.has("x-kubernetes-map-type")
                         ? Optional.of(isAtomicMap(node))
                         : Optional.empty();
-        return new Schema.Ref(name, () -> definitions.apply(name), atomic);
+        return new Schema.Ref(name, () -> resolver.apply(name), atomic);
     }
 
-    private static Scalar scalar(Scalar.Type type, JsonNode node) {
-        List<String> allowed = new ArrayList<>();
-        node.path("enum").forEach(value -> allowed.add(value.asText()));
+    private static Scalar readScalar(Scalar.Type type, JsonNode node) {
+        List<String> enumValues = new ArrayList<>();
+        node.path("enum").forEach(value -> enumValues.add(value.asText()));
         return new Scalar(
                 type,
                 node.path("format").asText(),
-                allowed,
+                enumValues,
                 pattern(node.path("pattern")),
                 number(node.path("minimum")),
                 number(node.path("maximum")));
@@ -102,47 +102,47 @@ final class SchemaReader {
         return node.isNumber() ? Optional.of(node.decimalValue()) : Optional.empty();
     }
 
-    private Schema list(JsonNode node) {
+    private Schema readArray(JsonNode node) {
         List<String> keys = new ArrayList<>();
         node.path("x-kubernetes-list-map-keys").forEach(key -> keys.add(key.asText()));
-        Sequence.Relation relation =
+        ArraySchema.ListType listType =
                 switch (node.path("x-kubernetes-list-type").asText("atomic")) {
-                    case "map" -> Sequence.Relation.MAP;
-                    case "set" -> Sequence.Relation.SET;
-                    default -> Sequence.Relation.ATOMIC;
+                    case "map" -> ArraySchema.ListType.MAP;
+                    case "set" -> ArraySchema.ListType.SET;
+                    default -> ArraySchema.ListType.ATOMIC;
                 };
-        return new Sequence(read(node.path("items")), relation, keys);
+        return new ArraySchema(read(node.path("items")), listType, keys);
     }
 
-    private Schema object(JsonNode node) {
+    private Schema readObject(JsonNode node) {
         JsonNode properties = node.path("properties");
         JsonNode additional = node.path("additionalProperties");
         if (properties.isEmpty() && !additional.isObject() && additional.asBoolean(true)) {
             return preservesUnknown(node) || !node.has("properties")
-                    ? Structure.map(new Schema.Any(isAtomicMap(node)), isAtomicMap(node))
-                    : structure(node, Optional.empty());
+                    ? ObjectSchema.map(new Schema.Any(isAtomicMap(node)), isAtomicMap(node))
+                    : readProperties(node, Optional.empty());
         }
         if (additional.isObject()) {
-            return structure(node, Optional.of(read(additional)));
+            return readProperties(node, Optional.of(read(additional)));
         }
-        return structure(
+        return readProperties(
                 node,
                 preservesUnknown(node) ? Optional.of(new Schema.Any(false)) : Optional.empty());
     }
 
-    private Structure structure(JsonNode node, Optional<Schema> additional) {
-        LinkedHashMap<String, Field> fields = new LinkedHashMap<>();
+    private ObjectSchema readProperties(JsonNode node, Optional<Schema> additional) {
+        LinkedHashMap<String, SchemaField> fields = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : node.path("properties").properties()) {
-            fields.put(entry.getKey(), field(entry.getKey(), entry.getValue()));
+            fields.put(entry.getKey(), readField(entry.getKey(), entry.getValue()));
         }
         LinkedHashSet<String> required = new LinkedHashSet<>();
         node.path("required").forEach(name -> required.add(name.asText()));
-        return new Structure(fields, required, additional, isAtomicMap(node));
+        return new ObjectSchema(fields, required, additional, isAtomicMap(node));
     }
 
-    private Field field(String name, JsonNode node) {
+    private SchemaField readField(String name, JsonNode node) {
         try {
-            return new Field(
+            return new SchemaField(
                     read(node),
                     node.path("description").asText(),
                     node.hasNonNull("default")
@@ -155,16 +155,16 @@ final class SchemaReader {
     }
 
     private static MergeRule mergeRule(JsonNode node) {
-        List<String> words = List.of(node.path("x-kubernetes-patch-strategy").asText().split(","));
+        List<String> strategies = List.of(node.path("x-kubernetes-patch-strategy").asText().split(","));
         MergeRule.Strategy strategy =
-                words.contains("merge")
+                strategies.contains("merge")
                         ? MergeRule.Strategy.MERGE
-                        : words.contains("replace")
+                        : strategies.contains("replace")
                                 ? MergeRule.Strategy.REPLACE
                                 : MergeRule.Strategy.DEFAULT;
         return new MergeRule(
                 strategy,
-                words.contains("retainKeys"),
+                strategies.contains("retainKeys"),
                 node.path("x-kubernetes-patch-merge-key").asText());
     }
 
@@ -179,19 +179,19 @@ final class SchemaReader {
     /**
  * Returns a thread-safe lookup by name that parses each definition on first use.
  */
-    static Function<String, Schema> definitions(ObjectNode schemas) {
-        Map<String, Schema> known = new ConcurrentHashMap<>();
+    static Function<String, Schema> cachingResolver(ObjectNode schemas) {
+        Map<String, Schema> cache = new ConcurrentHashMap<>();
         return new Function<>() {
             @Override
             public Schema apply(String name) {
-                Schema schema = known.get(name);
+                Schema schema = cache.get(name);
                 if (schema == null) {
                     JsonNode node = schemas.get(name);
                     if (node == null) {
                         throw new IllegalArgumentException("no definition named " + name);
                     }
                     schema = new SchemaReader(this).read(node);
-                    known.put(name, schema);
+                    cache.put(name, schema);
                 }
                 return schema;
             }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.Schema.Scalar;
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.ValidationReport.Cause;
 import dev.portolan.api.schema.ValidationReport.Problem;
 
@@ -28,7 +28,7 @@ public final class SchemaValidator {
     /**
  * Controllers copy these maps into hash tables that take quadratic time for colliding keys.
  */
-    private static final Set<String> SMALL_MAPS =
+    private static final Set<String> SIZE_LIMITED_MAPS =
             Set.of(
                     "labels",
                     "annotations",
@@ -38,7 +38,7 @@ public final class SchemaValidator {
                     "requests",
                     "limits");
 
-    private static final int MAX_SMALL_MAP_ENTRIES = 1000;
+    private static final int MAX_MAP_ENTRIES = 1000;
 
     private final List<String> unknownFields = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
@@ -57,71 +57,71 @@ public final class SchemaValidator {
     private void check(Schema schema, JsonNode value, FieldPath path) {
         switch (schema.resolved()) {
             case Scalar scalar ->
-                    ScalarRules.problem(scalar, value)
-                            .ifPresent(p -> add(path, p.cause(), p.message()));
-            case Structure structure -> checkObject(structure, value, path);
-            case Sequence sequence -> checkList(sequence, value, path);
+                    ScalarValidator.validate(scalar, value)
+                            .ifPresent(violation -> addProblem(path, violation.cause(), violation.message()));
+            case ObjectSchema objectSchema -> checkObject(objectSchema, value, path);
+            case ArraySchema arraySchema -> checkList(arraySchema, value, path);
             case Schema.Any ignored -> {}
             case Schema.Ref ref -> throw new IllegalStateException("unresolved " + ref);
         }
     }
 
-    private void checkObject(Structure structure, JsonNode value, FieldPath path) {
+    private void checkObject(ObjectSchema objectSchema, JsonNode value, FieldPath path) {
         if (!(value instanceof ObjectNode object)) {
-            add(path, Cause.FieldValueTypeInvalid, ScalarRules.typeMessage("an object", value));
+            addProblem(path, Cause.FieldValueTypeInvalid, ScalarValidator.typeMessage("an object", value));
             return;
         }
-        boolean isMap = structure.fields().isEmpty();
+        boolean isMap = objectSchema.fields().isEmpty();
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             String name = entry.getKey();
-            FieldPath at = isMap ? path.key(name) : path.field(name);
-            if (structure.field(name).isEmpty()) {
+            FieldPath fieldPath = isMap ? path.key(name) : path.field(name);
+            if (objectSchema.field(name).isEmpty()) {
                 if (unknownFields.size() < MAX_PROBLEMS) {
-                    unknownFields.add(at.text());
+                    unknownFields.add(fieldPath.text());
                 }
-            } else if (entry.getValue().size() > MAX_SMALL_MAP_ENTRIES
-                    && SMALL_MAPS.contains(name)) {
-                add(
-                        at,
+            } else if (entry.getValue().size() > MAX_MAP_ENTRIES
+                    && SIZE_LIMITED_MAPS.contains(name)) {
+                addProblem(
+                        fieldPath,
                         Cause.FieldValueInvalid,
-                        "Too many: must have at most " + MAX_SMALL_MAP_ENTRIES + " entries");
+                        "Too many: must have at most " + MAX_MAP_ENTRIES + " entries");
             } else if (!entry.getValue().isNull()) {
-                check(structure.field(name).get(), entry.getValue(), at);
+                check(objectSchema.field(name).get(), entry.getValue(), fieldPath);
             }
         }
-        for (String name : structure.required()) {
+        for (String name : objectSchema.required()) {
             if (object.path(name).isMissingNode() || object.path(name).isNull()) {
-                add(path.field(name), Cause.FieldValueRequired, "Required value");
+                addProblem(path.field(name), Cause.FieldValueRequired, "Required value");
             }
         }
     }
 
-    private void checkList(Sequence sequence, JsonNode value, FieldPath path) {
+    private void checkList(ArraySchema arraySchema, JsonNode value, FieldPath path) {
         if (!(value instanceof ArrayNode array)) {
-            add(path, Cause.FieldValueTypeInvalid, ScalarRules.typeMessage("a list", value));
+            addProblem(path, Cause.FieldValueTypeInvalid, ScalarValidator.typeMessage("a list", value));
             return;
         }
         for (int i = 0; i < array.size(); i++) {
-            check(sequence.items(), array.get(i), path.index(i));
+            check(arraySchema.items(), array.get(i), path.index(i));
         }
-        checkDuplicates(sequence, array, path);
+        checkDuplicates(arraySchema, array, path);
     }
 
-    private void checkDuplicates(Sequence sequence, ArrayNode array, FieldPath path) {
-        if (sequence.relation() == Sequence.Relation.ATOMIC || array.size() < 2) {
+    private void checkDuplicates(ArraySchema arraySchema, ArrayNode array, FieldPath path) {
+        if (arraySchema.listType() == ArraySchema.ListType.ATOMIC || array.size() < 2) {
             return;
         }
         // Strings are comparable, which keeps the set fast when hash codes collide.
-        Set<String> seen = new HashSet<>();
+        Set<String> seenKeys = new HashSet<>();
         for (int i = 0; i < array.size(); i++) {
-            JsonNode identity = ListKeys.identity(sequence, array.get(i));
-            if (!identity.isMissingNode() && !seen.add(identity.toString())) {
-                add(path.index(i), Cause.FieldValueDuplicate, "Duplicate value: " + identity);
+            JsonNode itemKey = ListItemKeys.keyOf(arraySchema, array.get(i));
+            if (!itemKey.isMissingNode() && !seenKeys.add(itemKey.toString())) {
+                addProblem(path.index(i), Cause.FieldValueDuplicate, "Duplicate value: " + itemKey);
             }
         }
     }
 
-    private void add(FieldPath path, Cause cause, String message) {
+    private void addProblem(FieldPath path, Cause cause, String message) {
         if (problems.size() < MAX_PROBLEMS) {
             problems.add(new Problem(path.text(), cause, message));
         }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.Schema.Scalar;
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -15,29 +15,29 @@ import java.util.function.Consumer;
  * Writes schemas as OpenAPI v3 with Kubernetes' extensions: the reverse of {@link SchemaReader}.
  */
 final class SchemaWriter {
-    private static final String PREFIX = "#/components/schemas/";
-    private final Consumer<Schema.Ref> references;
+    private static final String REF_PREFIX = "#/components/schemas/";
+    private final Consumer<Schema.Ref> onReference;
 
     /**
- * @param references called for each reference that is written
+ * @param onReference called for each reference that is written
  */
-    SchemaWriter(Consumer<Schema.Ref> references) {
-        this.references = references;
+    SchemaWriter(Consumer<Schema.Ref> onReference) {
+        this.onReference = onReference;
     }
 
     ObjectNode write(Schema schema) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         switch (schema) {
-            case Scalar scalar -> scalar(scalar, node);
-            case Structure structure -> object(structure, node);
-            case Sequence sequence -> list(sequence, node);
-            case Schema.Any any -> any(any, node);
-            case Schema.Ref ref -> ref(ref, node);
+            case Scalar scalar -> writeScalar(scalar, node);
+            case ObjectSchema objectSchema -> writeObject(objectSchema, node);
+            case ArraySchema arraySchema -> writeArray(arraySchema, node);
+            case Schema.Any any -> writeAny(any, node);
+            case Schema.Ref ref -> writeRef(ref, node);
         }
         return node;
     }
 
-    private static void scalar(Scalar scalar, ObjectNode node) {
+    private static void writeScalar(Scalar scalar, ObjectNode node) {
         switch (scalar.type()) {
             case STRING -> node.put("type", "string");
             case INTEGER -> node.put("type", "integer");
@@ -49,48 +49,48 @@ final class SchemaWriter {
         if (!scalar.format().isEmpty() && !scalar.format().equals("quantity")) {
             node.put("format", scalar.format());
         }
-        if (!scalar.allowed().isEmpty()) {
-            texts(node.putArray("enum"), scalar.allowed());
+        if (!scalar.enumValues().isEmpty()) {
+            addAll(node.putArray("enum"), scalar.enumValues());
         }
         scalar.pattern().ifPresent(pattern -> node.put("pattern", pattern.pattern()));
         scalar.minimum().ifPresent(minimum -> node.put("minimum", minimum));
         scalar.maximum().ifPresent(maximum -> node.put("maximum", maximum));
     }
 
-    private void object(Structure structure, ObjectNode node) {
+    private void writeObject(ObjectSchema objectSchema, ObjectNode node) {
         node.put("type", "object");
-        if (!structure.fields().isEmpty()) {
+        if (!objectSchema.fields().isEmpty()) {
             ObjectNode properties = node.putObject("properties");
-            structure.fields().forEach((name, field) -> properties.set(name, field(field)));
+            objectSchema.fields().forEach((name, field) -> properties.set(name, writeField(field)));
         }
-        if (!structure.required().isEmpty()) {
-            texts(node.putArray("required"), structure.required());
+        if (!objectSchema.required().isEmpty()) {
+            addAll(node.putArray("required"), objectSchema.required());
         }
-        structure.additional().ifPresent(values -> additional(structure, values, node));
-        if (structure.isAtomic()) {
+        objectSchema.additionalProperties().ifPresent(values -> writeAdditionalProperties(objectSchema, values, node));
+        if (objectSchema.isAtomic()) {
             node.put("x-kubernetes-map-type", "atomic");
         }
     }
 
-    private void additional(Structure structure, Schema values, ObjectNode node) {
+    private void writeAdditionalProperties(ObjectSchema objectSchema, Schema values, ObjectNode node) {
         if (!(values instanceof Schema.Any)) {
             node.set("additionalProperties", write(values));
-        } else if (!structure.isAtomic()) {
+        } else if (!objectSchema.isAtomic()) {
             node.put("x-kubernetes-preserve-unknown-fields", true);
         }
     }
 
-    private ObjectNode field(Field field) {
+    private ObjectNode writeField(SchemaField field) {
         ObjectNode node = write(field.schema());
         if (!field.description().isEmpty()) {
             node.put("description", field.description());
         }
         field.defaultValue().ifPresent(value -> node.set("default", value));
-        mergeRule(field.merge(), node);
+        writeMergeRule(field.mergeRule(), node);
         return node;
     }
 
-    private static void mergeRule(Field.MergeRule rule, ObjectNode node) {
+    private static void writeMergeRule(SchemaField.MergeRule rule, ObjectNode node) {
         String strategy =
                 switch (rule.strategy()) {
                     case DEFAULT -> "";
@@ -103,40 +103,40 @@ final class SchemaWriter {
         if (!strategy.isEmpty()) {
             node.put("x-kubernetes-patch-strategy", strategy);
         }
-        if (!rule.key().isEmpty()) {
-            node.put("x-kubernetes-patch-merge-key", rule.key());
+        if (!rule.mergeKey().isEmpty()) {
+            node.put("x-kubernetes-patch-merge-key", rule.mergeKey());
         }
     }
 
-    private void list(Sequence sequence, ObjectNode node) {
+    private void writeArray(ArraySchema arraySchema, ObjectNode node) {
         node.put("type", "array");
-        node.set("items", write(sequence.items()));
-        switch (sequence.relation()) {
+        node.set("items", write(arraySchema.items()));
+        switch (arraySchema.listType()) {
             case ATOMIC -> node.put("x-kubernetes-list-type", "atomic");
             case SET -> node.put("x-kubernetes-list-type", "set");
             case MAP -> {
                 node.put("x-kubernetes-list-type", "map");
-                texts(node.putArray("x-kubernetes-list-map-keys"), sequence.keys());
+                addAll(node.putArray("x-kubernetes-list-map-keys"), arraySchema.keys());
             }
         }
     }
 
-    private static void any(Schema.Any any, ObjectNode node) {
+    private static void writeAny(Schema.Any any, ObjectNode node) {
         if (!any.isAtomic()) {
             node.put("x-kubernetes-preserve-unknown-fields", true);
         }
     }
 
-    private void ref(Schema.Ref ref, ObjectNode node) {
-        references.accept(ref);
+    private void writeRef(Schema.Ref ref, ObjectNode node) {
+        onReference.accept(ref);
         // OpenAPI 3.0 ignores siblings of $ref, so wrap the reference in allOf.
-        node.putArray("allOf").addObject().put("$ref", PREFIX + ref.name());
-        ref.atomic()
+        node.putArray("allOf").addObject().put("$ref", REF_PREFIX + ref.name());
+        ref.atomicOverride()
                 .ifPresent(atomic ->
                         node.put("x-kubernetes-map-type", atomic ? "atomic" : "granular"));
     }
 
-    private static void texts(ArrayNode array, Collection<String> texts) {
-        texts.forEach(array::add);
+    private static void addAll(ArrayNode array, Collection<String> values) {
+        values.forEach(array::add);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param hasStatus true if the kind has a {@code status} subresource
  * @param scale the field paths of the {@code scale} subresource, if the kind has one
  * @param columns the columns of {@code kubectl get}
- * @param definition the name of the schema in OpenAPI documents
+ * @param definitionName the name of the schema in OpenAPI documents
  * @param description the summary that {@code kubectl explain} shows
  */
 public record ServedKind(
@@ -32,7 +32,7 @@ public record ServedKind(
         boolean hasStatus,
         Optional<ScalePaths> scale,
         List<PrinterColumn> columns,
-        String definition,
+        String definitionName,
         String description,
         Schema schema) {
 
@@ -87,7 +87,7 @@ public record ServedKind(
         return group().isEmpty() ? version : group() + "/" + version;
     }
 
-    public boolean takesStrategicMergePatch() {
+    public boolean supportsStrategicMergePatch() {
         return origin == Origin.BUILT_IN;
     }
 
@@ -100,7 +100,7 @@ public record ServedKind(
 
     private static JsonNode cell(PrinterColumn column, Document object, Instant now) {
         try {
-            return column.value().of(object, now);
+            return column.cellFunction().compute(object, now);
         } catch (RuntimeException e) {
             // One malformed object must not fail the whole table.
             return TextNode.valueOf("<error: " + e.getMessage() + ">");

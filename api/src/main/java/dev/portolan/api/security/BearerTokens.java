@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 public final class BearerTokens {
     public static final BearerTokens NONE = new BearerTokens(Map.of());
 
-    private volatile Map<String, Identity> byDigest;
+    private volatile Map<String, UserIdentity> byDigest;
 
-    public BearerTokens(Map<String, Identity> byToken) {
+    public BearerTokens(Map<String, UserIdentity> byToken) {
         this.byDigest =
                 byToken.entrySet().stream()
                         .collect(
@@ -34,7 +34,7 @@ public final class BearerTokens {
         byDigest = other.byDigest;
     }
 
-    public Optional<Identity> find(String token) {
+    public Optional<UserIdentity> find(String token) {
         return Optional.ofNullable(byDigest.get(digest(token)));
     }
 

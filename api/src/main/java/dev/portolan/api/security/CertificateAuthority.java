@@ -44,7 +44,7 @@ import java.util.List;
  * <p>Thread-safe. Generating a client key takes about 100 ms.
  */
 public final class CertificateAuthority {
-    private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
+    private static final Duration CA_VALIDITY = Duration.ofDays(3650);
     private static final Duration ISSUED_VALIDITY = Duration.ofDays(365);
     private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
 
@@ -53,7 +53,7 @@ public final class CertificateAuthority {
  */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-    private enum KeyKind {
+    private enum KeyType {
         /**
  * Used for authorities and servers. Generating a key takes a few milliseconds.
  */
@@ -66,7 +66,7 @@ public final class CertificateAuthority {
         private final String algorithm;
         private final int bits;
 
-        KeyKind(String algorithm, int bits) {
+        KeyType(String algorithm, int bits) {
             this.algorithm = algorithm;
             this.bits = bits;
         }
@@ -88,12 +88,12 @@ public final class CertificateAuthority {
  * Creates a self-signed certificate authority that is not persisted.
  */
     public static CertificateAuthority inMemory(String name, InstantSource clock) {
-        KeyPair keys = newKeys(KeyKind.EC);
-        X500Name self = new X500Name("CN=" + name);
+        KeyPair keyPair = generateKeyPair(KeyType.EC);
+        X500Name subject = new X500Name("CN=" + name);
         Instant now = clock.instant();
         try {
             JcaX509v3CertificateBuilder builder =
-                    builder(self, now.plus(OWN_VALIDITY), now, self, keys.getPublic());
+                    builder(subject, now.plus(CA_VALIDITY), now, subject, keyPair.getPublic());
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
             builder.addExtension(
                     Extension.keyUsage,
@@ -103,9 +103,9 @@ public final class CertificateAuthority {
             builder.addExtension(
                     Extension.subjectKeyIdentifier,
                     false,
-                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
+                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keyPair.getPublic()));
             return new CertificateAuthority(
-                    sign(builder, keys.getPrivate()), keys.getPrivate(), clock);
+                    sign(builder, keyPair.getPrivate()), keyPair.getPrivate(), clock);
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new CertificateAuthorityException("cannot create the certificate authority " + name, e);
         }
@@ -115,9 +115,9 @@ public final class CertificateAuthority {
  * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them with owner-only permissions if neither exists.
  * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be read or written
  */
-    public static CertificateAuthority in(Path folder, String name, InstantSource clock) {
-        Path certificateFile = folder.resolve("ca.crt");
-        Path keyFile = folder.resolve("ca.key");
+    public static CertificateAuthority loadOrCreate(Path directory, String name, InstantSource clock) {
+        Path certificateFile = directory.resolve("ca.crt");
+        Path keyFile = directory.resolve("ca.key");
         boolean hasCertificate = Files.exists(certificateFile);
         if (hasCertificate != Files.exists(keyFile)) {
             throw new CertificateAuthorityException(
@@ -125,22 +125,22 @@ public final class CertificateAuthority {
         }
         if (hasCertificate) {
             return new CertificateAuthority(
-                    Pem.certificates(certificateFile.toString(), PrivateFiles.read(certificateFile))
+                    Pem.parseCertificates(certificateFile.toString(), PrivateFiles.read(certificateFile))
                             .getFirst(),
-                    Pem.privateKey(keyFile.toString(), PrivateFiles.read(keyFile)),
+                    Pem.parsePrivateKey(keyFile.toString(), PrivateFiles.read(keyFile)),
                     clock);
         }
-        CertificateAuthority made = inMemory(name, clock);
-        PrivateFiles.write(keyFile, Pem.of(made.key));
-        PrivateFiles.write(certificateFile, Pem.of(made.certificate));
-        return made;
+        CertificateAuthority created = inMemory(name, clock);
+        PrivateFiles.write(keyFile, Pem.encode(created.key));
+        PrivateFiles.write(certificateFile, Pem.encode(created.certificate));
+        return created;
     }
 
     /**
  * Returns the CA certificate that clients must trust, as PEM.
  */
     public String certificatePem() {
-        return Pem.of(certificate);
+        return Pem.encode(certificate);
     }
 
     /**
@@ -150,15 +150,15 @@ public final class CertificateAuthority {
     public IssuedCertificate issueServer(List<String> names) {
         X500Name subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, names.getFirst()).build();
-        GeneralName[] alternatives =
+        GeneralName[] alternativeNames =
                 names.stream()
                         .map(CertificateAuthority::alternativeName)
                         .toArray(GeneralName[]::new);
         return issue(
-                KeyKind.EC,
+                KeyType.EC,
                 subject,
                 new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth),
-                alternatives);
+                alternativeNames);
     }
 
     /**
@@ -167,7 +167,7 @@ public final class CertificateAuthority {
  */
     public IssuedCertificate issueNode(URI name) {
         return issue(
-                KeyKind.EC,
+                KeyType.EC,
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, name.toString()).build(),
                 new ExtendedKeyUsage(
                         new KeyPurposeId[] {
@@ -179,19 +179,19 @@ public final class CertificateAuthority {
     /**
  * Issues a client certificate with the user as common name and the groups as organizations.
  */
-    public IssuedCertificate issueClient(Identity identity) {
+    public IssuedCertificate issueClient(UserIdentity identity) {
         X500NameBuilder subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, identity.user());
         identity.groups().forEach(group -> subject.addRDN(BCStyle.O, group));
         return issue(
-                KeyKind.RSA, subject.build(), new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
+                KeyType.RSA, subject.build(), new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
     }
 
     /**
  * Issues a PEM client certificate for the key of a member's agent. The Kubernetes API, gRPC and Raft peers all reject its name, {@code portolan://members/NAME/agent}.
  */
     public String issueAgent(ClusterName member, PublicKey agentKey) {
-        return certify(
+        return signCertificate(
                 agentKey,
                 AGENT_VALIDITY,
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, "portolan-agent").build(),
@@ -212,22 +212,22 @@ public final class CertificateAuthority {
     }
 
     private IssuedCertificate issue(
-            KeyKind kind,
+            KeyType keyType,
             X500Name subject,
             ExtendedKeyUsage purposes,
-            GeneralName... alternatives) {
-        KeyPair keys = newKeys(kind);
+            GeneralName... alternativeNames) {
+        KeyPair keyPair = generateKeyPair(keyType);
         return new IssuedCertificate(
-                certify(keys.getPublic(), ISSUED_VALIDITY, subject, purposes, alternatives),
-                Pem.of(keys.getPrivate()));
+                signCertificate(keyPair.getPublic(), ISSUED_VALIDITY, subject, purposes, alternativeNames),
+                Pem.encode(keyPair.getPrivate()));
     }
 
-    private String certify(
+    private String signCertificate(
             PublicKey publicKey,
             Duration validity,
             X500Name subject,
             ExtendedKeyUsage purposes,
-            GeneralName... alternatives) {
+            GeneralName... alternativeNames) {
         Instant now = clock.instant();
         try {
             JcaX509v3CertificateBuilder builder =
@@ -248,23 +248,23 @@ public final class CertificateAuthority {
                     Extension.authorityKeyIdentifier,
                     false,
                     new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate));
-            if (alternatives.length > 0) {
+            if (alternativeNames.length > 0) {
                 builder.addExtension(
-                        Extension.subjectAlternativeName, false, new GeneralNames(alternatives));
+                        Extension.subjectAlternativeName, false, new GeneralNames(alternativeNames));
             }
-            return Pem.of(sign(builder, key));
+            return Pem.encode(sign(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
             throw new CertificateAuthorityException("cannot issue a certificate for " + subject, e);
         }
     }
 
     private static JcaX509v3CertificateBuilder builder(
-            X500Name issuer, Instant until, Instant now, X500Name subject, PublicKey publicKey) {
+            X500Name issuer, Instant notAfter, Instant now, X500Name subject, PublicKey publicKey) {
         return new JcaX509v3CertificateBuilder(
                 issuer,
                 new BigInteger(64, RANDOM).setBit(63),
                 Date.from(now.minus(CLOCK_SKEW)),
-                Date.from(until),
+                Date.from(notAfter),
                 subject,
                 publicKey);
     }
@@ -277,17 +277,17 @@ public final class CertificateAuthority {
     }
 
     private static GeneralName alternativeName(String name) {
-        boolean address = name.indexOf(':') >= 0 || name.matches("[0-9.]+");
-        return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, name);
+        boolean isIpAddress = name.indexOf(':') >= 0 || name.matches("[0-9.]+");
+        return new GeneralName(isIpAddress ? GeneralName.iPAddress : GeneralName.dNSName, name);
     }
 
-    private static KeyPair newKeys(KeyKind kind) {
+    private static KeyPair generateKeyPair(KeyType keyType) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(kind.algorithm);
-            generator.initialize(kind.bits, RANDOM);
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(keyType.algorithm);
+            generator.initialize(keyType.bits, RANDOM);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no " + kind, e);
+            throw new IllegalStateException("this JDK has no " + keyType, e);
         }
     }
 }

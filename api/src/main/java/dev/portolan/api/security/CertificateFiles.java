@@ -19,18 +19,18 @@ import java.util.stream.Stream;
 public final class CertificateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
 
-    private record Loaded(IssuedCertificate pem, TlsIdentity identity, Set<String> dnsNames) {}
+    private record LoadedCertificate(IssuedCertificate pem, TlsIdentity identity, Set<String> dnsNames) {}
 
-    private final Path certificate;
-    private final Path key;
-    private volatile Loaded loaded;
+    private final Path certificateFile;
+    private final Path keyFile;
+    private volatile LoadedCertificate loaded;
 
     /**
      * @throws CertificateAuthorityException if the files are unusable
      */
-    public CertificateFiles(Path certificate, Path key) {
-        this.certificate = certificate;
-        this.key = key;
+    public CertificateFiles(Path certificateFile, Path keyFile) {
+        this.certificateFile = certificateFile;
+        this.keyFile = keyFile;
         this.loaded = parse(read());
     }
 
@@ -44,14 +44,14 @@ public final class CertificateFiles {
             loaded = parse(pem);
             LOG.info(
                     "event=certificate_reloaded file={} expires={}",
-                    certificate,
+                    certificateFile,
                     loaded.identity().leaf().getNotAfter().toInstant());
         }
     }
 
     /** Returns the certificate if it names the host, exactly or by a wildcard (RFC 9525). */
     Optional<TlsIdentity> forHost(String host) {
-        Loaded current = loaded;
+        LoadedCertificate current = loaded;
         String name = host.toLowerCase(Locale.ROOT);
         return current.dnsNames().contains(name)
                         || current.dnsNames().contains(name.replaceFirst("^[^.]+", "*"))
@@ -60,11 +60,11 @@ public final class CertificateFiles {
     }
 
     private IssuedCertificate read() {
-        return new IssuedCertificate(PrivateFiles.read(certificate), PrivateFiles.read(key));
+        return new IssuedCertificate(PrivateFiles.read(certificateFile), PrivateFiles.read(keyFile));
     }
 
-    private Loaded parse(IssuedCertificate pem) {
-        TlsIdentity identity = pem.parse(certificate + " with " + key);
+    private LoadedCertificate parse(IssuedCertificate pem) {
+        TlsIdentity identity = pem.parse(certificateFile + " with " + keyFile);
         try {
             Set<String> names =
                     Stream.ofNullable(identity.leaf().getSubjectAlternativeNames())
@@ -74,11 +74,11 @@ public final class CertificateFiles {
                             .collect(Collectors.toUnmodifiableSet());
             if (names.isEmpty()) {
                 throw new CertificateAuthorityException(
-                        certificate + ": needs a DNS name as a subject alternative name");
+                        certificateFile + ": needs a DNS name as a subject alternative name");
             }
-            return new Loaded(pem, identity, names);
+            return new LoadedCertificate(pem, identity, names);
         } catch (CertificateParsingException e) {
-            throw new CertificateAuthorityException(certificate + ": has unreadable names", e);
+            throw new CertificateAuthorityException(certificateFile + ": has unreadable names", e);
         }
     }
 }

@@ -8,9 +8,9 @@ import java.util.Base64;
  * A generated kubeconfig with one cluster, user and context.
  * @param name the name of the cluster, the user and the context
  * @param server the server URL, {@code https://host:port}
- * @param authorityPem the certificate of the authority that signed the server's certificate
+ * @param caCertificatePem the certificate of the authority that signed the server's certificate
  */
-public record Kubeconfig(String name, String server, String authorityPem, Credentials credentials) {
+public record Kubeconfig(String name, String server, String caCertificatePem, Credentials credentials) {
     /**
  * The user's credentials: a bearer token or a client certificate.
  */
@@ -48,7 +48,7 @@ public record Kubeconfig(String name, String server, String authorityPem, Creden
           user:
         %4$s\
         """
-                .formatted(name, server, base64(authorityPem), user());
+                .formatted(name, server, base64(caCertificatePem), credentialsYaml());
     }
 
     /**
@@ -59,7 +59,7 @@ public record Kubeconfig(String name, String server, String authorityPem, Creden
         PrivateFiles.write(file, toYaml());
     }
 
-    private String user() {
+    private String credentialsYaml() {
         return switch (credentials) {
             case Token(String token) -> "    token: " + token + "\n";
             case ClientCertificate(IssuedCertificate issued) ->

@@ -20,26 +20,26 @@ public final class PrivateFiles {
  * @throws CertificateAuthorityException naming the file, if it cannot be written
  */
     public static void write(Path file, String text) {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null) {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent == null) {
             throw new CertificateAuthorityException(file + ": is not the name of a file");
         }
         try {
-            Files.createDirectories(folder);
-            Path draft =
+            Files.createDirectories(parent);
+            Path temporaryFile =
                     Files.createTempFile(
-                            folder,
+                            parent,
                             "." + file.getFileName(),
                             ".new",
                             PosixFilePermissions.asFileAttribute(
                                     PosixFilePermissions.fromString("rw-------")));
-            Files.write(draft, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
+            Files.write(temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
             Files.move(
-                    draft,
+                    temporaryFile,
                     file,
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel directory = FileChannel.open(folder)) {
+            try (FileChannel directory = FileChannel.open(parent)) {
                 directory.force(true);
             }
         } catch (IOException e) {

@@ -33,7 +33,7 @@ public final class ServingCertificates {
 
     /** Returns the certificate for a handshake in progress. Reads no file. */
     public TlsIdentity choose(SSLEngine engine) {
-        return files.flatMap(named -> requestedHost(engine).flatMap(named::forHost))
+        return files.flatMap(external -> requestedHost(engine).flatMap(external::forHost))
                 .orElseGet(this::selfIssued);
     }
 

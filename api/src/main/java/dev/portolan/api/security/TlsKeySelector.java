@@ -23,40 +23,40 @@ public final class TlsKeySelector extends X509ExtendedKeyManager {
     /**
  * The JDK fetches the key and the chain by alias in separate calls, so an alias must stay valid across a renewal.
  */
-    private static final int KEPT_ALIASES = 8;
+    private static final int MAX_CACHED_ALIASES = 8;
 
-    private final Function<SSLEngine, TlsIdentity> choice;
+    private final Function<SSLEngine, TlsIdentity> selector;
 
     // guarded by this
     private final LinkedHashMap<String, TlsIdentity> byAlias = new LinkedHashMap<>();
 
     /**
-     * @param choice runs on an event loop during the handshake
+     * @param selector runs on an event loop during the handshake
      */
-    public TlsKeySelector(Function<SSLEngine, TlsIdentity> choice) {
-        this.choice = choice;
+    public TlsKeySelector(Function<SSLEngine, TlsIdentity> selector) {
+        this.selector = selector;
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-        return choose(List.of(keyType), engine);
+        return chooseAlias(List.of(keyType), engine);
     }
 
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, SSLEngine engine) {
-        return choose(List.of(keyTypes), engine);
+        return chooseAlias(List.of(keyTypes), engine);
     }
 
-    private synchronized @Nullable String choose(List<String> keyTypes, SSLEngine engine) {
-        TlsIdentity identity = choice.apply(engine);
+    private synchronized @Nullable String chooseAlias(List<String> keyTypes, SSLEngine engine) {
+        TlsIdentity identity = selector.apply(engine);
         if (!keyTypes.contains(identity.key().getAlgorithm())) {
             return null;
         }
         String alias = HexFormat.of().formatHex(identity.leaf().getSignature());
         byAlias.putLast(alias, identity);
-        if (byAlias.size() > KEPT_ALIASES) {
+        if (byAlias.size() > MAX_CACHED_ALIASES) {
             byAlias.pollFirstEntry();
         }
         return alias;

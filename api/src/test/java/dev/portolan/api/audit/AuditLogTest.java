@@ -18,34 +18,34 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 class AuditLogTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void rotatesAndKeepsABoundedNumberOfPrivateFiles() throws IOException {
-        Path path = folder.resolve("audit.log");
-        try (var file = new AuditFile(path, 4, 2)) {
+    void rotatesOwnerOnlyFilesAndLimitsBackups() throws IOException {
+        Path path = directory.resolve("audit.log");
+        try (var file = new AuditFileWriter(path, 4, 2)) {
             IntStream.range(0, 9).forEach(line -> file.append(String.valueOf(line)));
         }
 
-        assertThat(folder.toFile().list()).hasSize(3);
+        assertThat(directory.toFile().list()).hasSize(3);
         assertThat(path).hasContent("8\n");
-        assertThat(folder.resolve("audit.log.2")).hasContent("4\n5\n");
+        assertThat(directory.resolve("audit.log.2")).hasContent("4\n5\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                 .isEqualTo("rw-------");
     }
 
     @Test
-    void countsLinesThatItCannotQueueOrWrite() throws IOException {
-        Path path = folder.resolve("gone/audit.log");
-        var file = new AuditFile(path, 100, 1);
+    void countsLinesThatCannotBeQueuedOrWritten() throws IOException {
+        Path path = directory.resolve("gone/audit.log");
+        var file = new AuditFileWriter(path, 100, 1);
         try (file) {
             file.append("x".repeat(32 << 20));
-            assertThat(file.dropped()).isOne();
-            Files.move(path.getParent(), folder.resolve("moved"));
+            assertThat(file.droppedLines()).isOne();
+            Files.move(path.getParent(), directory.resolve("moved"));
             file.append("lost");
         }
 
-        assertThat(file.dropped()).isEqualTo(2);
+        assertThat(file.droppedLines()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -57,7 +57,7 @@ class AuditLogTest {
                 "{level: None, user: [a]} | Unrecognized field",
                 "{level: None, nonResourceURLs: [a]} | must begin with /"
             })
-    void namesTheLineOfAMistake(String rule, String message) {
+    void policyErrorIncludesLineNumber(String rule, String message) {
         assertThatThrownBy(() -> policy(rule))
                 .hasMessageStartingWith("policy.yaml:3")
                 .hasMessageContaining(message);
@@ -65,19 +65,19 @@ class AuditLogTest {
 
     @ParameterizedTest
     @CsvSource({"*,Metadata", "secrets,Request"})
-    void logsBodiesOfSecretsOnlyByARuleThatNamesThem(String resource, AuditPolicy.Level level) {
+    void logsSecretBodiesOnlyIfRuleNamesSecrets(String resource, AuditPolicy.Level level) {
         var request =
-                new RequestInfo(
+                new AuditAttributes(
                         "list",
                         "",
                         RequestPath.parse("/api/v1/secrets").map(RequestPath.Resource.class::cast));
 
         assertThat(
                         policy("{level: Request, resources: [{resources: ['" + resource + "']}]}")
-                                .detailOf(Optional.empty(), request)
+                                .evaluate(Optional.empty(), request)
                                 .level())
                 .isEqualTo(level);
-        assertThat(AuditPolicy.builtIn().detailOf(Optional.empty(), request).level())
+        assertThat(AuditPolicy.builtIn().evaluate(Optional.empty(), request).level())
                 .isEqualTo(AuditPolicy.Level.Metadata);
     }
 

@@ -2,7 +2,7 @@ package dev.portolan.api.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 class ConnectionLimitsTest {
-    private static final Identity ALICE = new Identity("alice", List.of());
+    private static final UserIdentity ALICE = new UserIdentity("alice", List.of());
     private final ConnectionLimits limits = new ConnectionLimits();
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -38,15 +38,15 @@ class ConnectionLimitsTest {
 
     @Test
     void evictsTheOldestAnonymousConnectionOfTheBusiestAddress() {
-        var elsewhere = new EmbeddedChannel();
+        var otherAddress = new EmbeddedChannel();
         var authenticated = new EmbeddedChannel();
-        limits.accept(elsewhere, "b");
+        limits.accept(otherAddress, "b");
         limits.accept(authenticated, "a").beginRequest(ALICE);
         limits.accept(channel, "a");
         for (int i = 0; i < ConnectionLimits.MAX_ANONYMOUS; i++) {
             limits.accept(new EmbeddedChannel(), "a");
         }
-        assertThat(List.of(channel, elsewhere, authenticated))
+        assertThat(List.of(channel, otherAddress, authenticated))
                 .extracting(EmbeddedChannel::isOpen)
                 .containsExactly(false, true, true);
     }
@@ -56,15 +56,15 @@ class ConnectionLimitsTest {
         ClientConnection first = limits.accept(channel, "a");
         first.beginRequest(ALICE);
         for (int i = 1; i < ConnectionLimits.MAX_PER_USER; i++) {
-            assertThat(connects(ALICE)).isTrue();
+            assertThat(tryConnect(ALICE)).isTrue();
         }
-        assertThat(connects(ALICE)).isFalse();
-        assertThat(connects(new Identity("bob", List.of()))).isTrue();
+        assertThat(tryConnect(ALICE)).isFalse();
+        assertThat(tryConnect(new UserIdentity("bob", List.of()))).isTrue();
         first.abort();
-        assertThat(connects(ALICE)).isTrue();
+        assertThat(tryConnect(ALICE)).isTrue();
     }
 
-    private boolean connects(Identity user) {
+    private boolean tryConnect(UserIdentity user) {
         return limits.accept(new EmbeddedChannel(), "a").beginRequest(user);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 class FlowControlTest {
-    private static final Identity MALLORY = new Identity("mallory", List.of());
-    private static final Identity ALICE = new Identity("alice", List.of());
-    private static final long SECOND = 1_000_000_000;
+    private static final UserIdentity MALLORY = new UserIdentity("mallory", List.of());
+    private static final UserIdentity ALICE = new UserIdentity("alice", List.of());
+    private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MIB = 1 << 20;
 
     /**
@@ -35,26 +35,26 @@ class FlowControlTest {
                         new UserLimits(
                                 Duration.ofMillis(250), Duration.ofSeconds(2), 1, Duration.ZERO),
                         0);
-        budget.charge(3 * SECOND, 100 * SECOND);
-        assertThat(budget.delayNanos(100 * SECOND)).isEqualTo(4 * SECOND);
-        assertThat(budget.delayNanos(104 * SECOND)).isZero();
-        assertThat(budget.isFull(111 * SECOND)).isFalse();
-        assertThat(budget.isFull(112 * SECOND)).isTrue();
-        budget.charge(3600 * SECOND, 112 * SECOND);
-        assertThat(budget.delayNanos(112 * SECOND)).isEqualTo(60 * SECOND);
+        budget.charge(3 * SECOND_NANOS, 100 * SECOND_NANOS);
+        assertThat(budget.delayNanos(100 * SECOND_NANOS)).isEqualTo(4 * SECOND_NANOS);
+        assertThat(budget.delayNanos(104 * SECOND_NANOS)).isZero();
+        assertThat(budget.isFull(111 * SECOND_NANOS)).isFalse();
+        assertThat(budget.isFull(112 * SECOND_NANOS)).isTrue();
+        budget.charge(3600 * SECOND_NANOS, 112 * SECOND_NANOS);
+        assertThat(budget.delayNanos(112 * SECOND_NANOS)).isEqualTo(60 * SECOND_NANOS);
     }
 
     @Test
 void pacesAUserWhoSpendsSavedCpuTime() {
 var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
-var account = new UserAccount("mallory", false, limits, new UserAccount.Totals());
-long deadline = System.nanoTime() + 30 * SECOND;
+var account = new UserFlowAccount("mallory", false, limits, new UserFlowAccount.Totals());
+long deadline = System.nanoTime() + 30 * SECOND_NANOS;
 
-account.charge(SECOND / 4);
+account.charge(SECOND_NANOS / 4);
 assertThat(account.cpuDelayNanos(deadline)).isZero();
 
-account.charge(SECOND);
-assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND);
+account.charge(SECOND_NANOS);
+assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND_NANOS);
 }
 
 @Test
@@ -67,7 +67,7 @@ assertThatThrownBy(open(MALLORY)::admit).hasMessageContaining("share of CPU time
 }
 
 @Test
-void chargesCpuTimeToItsUserAlone() throws InterruptedException {
+void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
         flow = withBurst(Duration.ofMillis(5));
         open(MALLORY)
                 .execute(() -> {
@@ -83,11 +83,11 @@ void chargesCpuTimeToItsUserAlone() throws InterruptedException {
     }
 
     @Test
-    void chargesStoredBytesButNotToAdministrators() throws InterruptedException {
+    void chargesStoredBytesExceptToAdministrators() throws InterruptedException {
         write(MALLORY, 30 * MIB);
         assertThatThrownBy(() -> write(MALLORY, 1)).isInstanceOf(ThrottledException.class);
-        write(Identity.administrator("root"), 30 * MIB);
-        write(Identity.administrator("root"), 1);
+        write(UserIdentity.administrator("root"), 30 * MIB);
+        write(UserIdentity.administrator("root"), 1);
         for (int i = 0; i < 500; i++) {
             write(ALICE, 8192);
         }
@@ -96,19 +96,19 @@ void chargesCpuTimeToItsUserAlone() throws InterruptedException {
     @Test
     void boundsBodiesInFlightPerUserAndInTotal() {
         RequestPermit first = open(MALLORY);
-        first.receive(16 * MIB);
-        assertThatThrownBy(() -> open(MALLORY).receive(1)).hasMessageContaining("request bodies");
+        first.reserveInput(16 * MIB);
+        assertThatThrownBy(() -> open(MALLORY).reserveInput(1)).hasMessageContaining("request bodies");
         for (int i = 0; i < 5; i++) {
-            open(new Identity("user-" + i, List.of())).receive(16 * MIB);
+            open(new UserIdentity("user-" + i, List.of())).reserveInput(16 * MIB);
         }
-        assertThatThrownBy(() -> open(ALICE).receive(MIB)).hasMessageContaining("request bodies");
-        open(ALICE).receive(10_000);
+        assertThatThrownBy(() -> open(ALICE).reserveInput(MIB)).hasMessageContaining("request bodies");
+        open(ALICE).reserveInput(10_000);
         first.close();
-        open(ALICE).receive(MIB);
+        open(ALICE).reserveInput(MIB);
     }
 
     @Test
-    void encodesNothingWhileTooMuchIsUnread() throws InterruptedException {
+    void throttlesUserWithTooMuchUnreadOutput() throws InterruptedException {
         RequestPermit watch = open(MALLORY);
         var encoded = new AtomicInteger();
         Supplier<Optional<Integer>> event = () -> Optional.of(encoded.incrementAndGet());
@@ -116,44 +116,44 @@ void chargesCpuTimeToItsUserAlone() throws InterruptedException {
             watch.encode(event, _ -> MIB);
         }
         assertThatThrownBy(() -> watch.encode(event, _ -> MIB)).hasMessageContaining("unread");
-        watch.flushed(MIB);
+        watch.releaseOutput(MIB);
         assertThat(watch.encode(event, _ -> MIB)).contains(9);
         write(MALLORY, 1);
-        watch.buffered(8 * MIB);
+        watch.reserveOutput(8 * MIB);
         assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("unread");
     }
 
     @Test
     void boundsOpenRequestsOfEachAnonymousAddress() {
         for (int i = 0; i < 1024; i++) {
-            open(Identity.ANONYMOUS).admit();
+            open(UserIdentity.ANONYMOUS).admit();
         }
         for (int i = 0; i < 1024; i++) {
-            assertThatThrownBy(open(Identity.ANONYMOUS)::admit)
+            assertThatThrownBy(open(UserIdentity.ANONYMOUS)::admit)
                     .hasMessageContaining("open requests");
         }
-        assertThat(flow.open(Identity.ANONYMOUS, "192.0.2.1")).isEmpty();
-        flow.open(Identity.ANONYMOUS, "192.0.2.2").orElseThrow().admit();
+        assertThat(flow.open(UserIdentity.ANONYMOUS, "192.0.2.1")).isEmpty();
+        flow.open(UserIdentity.ANONYMOUS, "192.0.2.2").orElseThrow().admit();
     }
 
     @Test
-    void changesOneLargeObjectAtATime() throws Exception {
+    void serializesLargeObjectUpdatesOfOneUser() throws Exception {
         var account =
-                new UserAccount("mallory", false, UserLimits.DEFAULT, new UserAccount.Totals());
-        Supplier<Boolean> large =
+                new UserFlowAccount("mallory", false, UserLimits.DEFAULT, new UserFlowAccount.Totals());
+        Supplier<Boolean> updateLargeObject =
                 () -> {
-                    RequestCost.awaitTurnFor(() -> MIB);
+                    RequestCost.lockIfLargeObject(() -> MIB);
                     return true;
                 };
         CompletableFuture<Boolean> second =
-                RequestCost.measured(
+                RequestCost.chargeCpuTime(
                         account,
                         () -> {
-                            assertThat(large.get()).isTrue();
+                            assertThat(updateLargeObject.get()).isTrue();
                             var waiting =
                                     CompletableFuture.supplyAsync(
-                                            () -> RequestCost.measured(account, large));
-                            await().until(account.largeObject::hasQueuedThreads);
+                                            () -> RequestCost.chargeCpuTime(account, updateLargeObject));
+                            await().until(account.largeObjectLock::hasQueuedThreads);
                             return waiting;
                         });
         assertThat(second.get(20, TimeUnit.SECONDS)).isTrue();
@@ -163,11 +163,11 @@ void chargesCpuTimeToItsUserAlone() throws InterruptedException {
         return new FlowControl(new UserLimits(Duration.ofNanos(1000), burst, 2, Duration.ZERO));
     }
 
-    private RequestPermit open(Identity user) {
+    private RequestPermit open(UserIdentity user) {
         return flow.open(user, "192.0.2.1").orElseThrow();
     }
 
-    private void write(Identity user, long bytes) throws InterruptedException {
+    private void write(UserIdentity user, long bytes) throws InterruptedException {
         try (RequestPermit permit = open(user)) {
             permit.admit();
             permit.execute(() -> {

@@ -1,7 +1,7 @@
 package dev.portolan.api.grpc;
 
-import static dev.portolan.api.grpc.AdministeredServer.ADMIN;
-import static dev.portolan.api.grpc.AdministeredServer.ALICE;
+import static dev.portolan.api.grpc.TestGrpcServer.ADMIN_TOKEN;
+import static dev.portolan.api.grpc.TestGrpcServer.ALICE_TOKEN;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.api.grpc.v1.BackupServiceGrpcClient;
 import dev.portolan.api.grpc.v1.CreateBackupRequest;
 import dev.portolan.api.grpc.v1.CreateBackupResponse;
-import dev.portolan.model.control.Backups;
+import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.resource.StoreException;
 
@@ -31,42 +31,42 @@ import java.util.zip.CRC32C;
  * Tests {@code BackupService} over TLS with the Vert.x client.
  */
 final class BackupServiceIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final CreateBackupRequest REQUEST = CreateBackupRequest.getDefaultInstance();
 
-    private final Blocks blocks = new Blocks();
-    private final AdministeredServer server =
-            new AdministeredServer(new FakeControlCluster(), blocks);
-    private final GrpcCalls calls = server.calls();
+    private final FakeBackupSource source = new FakeBackupSource();
+    private final TestGrpcServer server =
+            new TestGrpcServer(new FakeControlCluster(), source);
+    private final TestGrpcClient client = server.client();
 
     /**
  * Writes blocks of random bytes, and records their checksum and the outcome.
  */
-    private static final class Blocks implements Backups {
-        private static final int SIZE = 100_000;
+    private static final class FakeBackupSource implements BackupSource {
+        private static final int BLOCK_BYTES = 100_000;
 
-        private final CRC32C written = new CRC32C();
-        private final AtomicInteger count = new AtomicInteger();
-        private volatile int wanted = 200;
-        private volatile String end = "";
+        private final CRC32C checksum = new CRC32C();
+        private final AtomicInteger blocksWritten = new AtomicInteger();
+        private volatile int blocksToWrite = 200;
+        private volatile String outcome = "";
 
         @Override
         public void write(OutputStream target) throws IOException {
-            if (wanted == 0) {
+            if (blocksToWrite == 0) {
                 throw new StoreException(StoreException.Reason.UNAVAILABLE, "no leader");
             }
             Random random = new Random(1);
-            byte[] block = new byte[SIZE];
+            byte[] block = new byte[BLOCK_BYTES];
             try {
-                for (int i = 0; i < wanted; i++) {
+                for (int i = 0; i < blocksToWrite; i++) {
                     random.nextBytes(block);
                     target.write(block);
-                    written.update(block);
-                    count.incrementAndGet();
+                    checksum.update(block);
+                    blocksWritten.incrementAndGet();
                 }
-                end = "complete";
+                outcome = "complete";
             } catch (IOException e) {
-                end = String.valueOf(e.getMessage());
+                outcome = String.valueOf(e.getMessage());
                 throw e;
             }
         }
@@ -79,69 +79,69 @@ final class BackupServiceIT {
 
     @Test
     void streamsEveryByteInOrder() throws Exception {
-        Received received = new Received(open(ADMIN));
+        BackupDownload download = new BackupDownload(startBackup(ADMIN_TOKEN));
 
-        assertThat(received.status()).isEqualTo(GrpcStatus.OK);
-        assertThat(received.bytes).isEqualTo(200L * Blocks.SIZE);
-        assertThat(received.content.getValue()).isEqualTo(blocks.written.getValue());
+        assertThat(download.status()).isEqualTo(GrpcStatus.OK);
+        assertThat(download.bytes).isEqualTo(200L * FakeBackupSource.BLOCK_BYTES);
+        assertThat(download.checksum.getValue()).isEqualTo(source.checksum.getValue());
     }
 
     @Test
-    void waitsForACallerThatIsSlowAndTakesNoSecondOneMeanwhile() throws Exception {
-        blocks.wanted = 1000;
-        GrpcClientResponse<?, CreateBackupResponse> slow = open(ADMIN);
+    void appliesBackPressureAndRejectsConcurrentBackup() throws Exception {
+        source.blocksToWrite = 1000;
+        GrpcClientResponse<?, CreateBackupResponse> slow = startBackup(ADMIN_TOKEN);
         slow.pause();
-        await().atMost(PATIENCE).until(() -> blocks.count.get() > 0);
-        GrpcClientResponse<?, CreateBackupResponse> second = open(ADMIN);
+        await().atMost(TIMEOUT).until(() -> source.blocksWritten.get() > 0);
+        GrpcClientResponse<?, CreateBackupResponse> second = startBackup(ADMIN_TOKEN);
 
-        assertThat(GrpcCalls.end(second)).isEqualTo(GrpcStatus.RESOURCE_EXHAUSTED);
+        assertThat(TestGrpcClient.awaitStatus(second)).isEqualTo(GrpcStatus.RESOURCE_EXHAUSTED);
         assertThat(second.statusMessage()).contains("another backup is being taken");
-        assertThat(blocks.count.get()).as("blocks in flight").isLessThan(200);
-        assertThat(new Received(slow).status()).isEqualTo(GrpcStatus.OK);
-        assertThat(blocks.end).isEqualTo("complete");
+        assertThat(source.blocksWritten.get()).as("blocks in flight").isLessThan(200);
+        assertThat(new BackupDownload(slow).status()).isEqualTo(GrpcStatus.OK);
+        assertThat(source.outcome).isEqualTo("complete");
     }
 
     @Test
-    void stopsWhenTheCallerHasGone() throws Exception {
-        blocks.wanted = 100_000;
+    void stopsWhenClientCancels() throws Exception {
+        source.blocksToWrite = 100_000;
         GrpcClientRequest<CreateBackupRequest, CreateBackupResponse> request =
-                calls.open(BackupServiceGrpcClient.CreateBackup, ADMIN);
-        GrpcCalls.get(request.send(REQUEST)).pause();
-        await().atMost(PATIENCE).until(() -> blocks.count.get() > 0);
+                client.open(BackupServiceGrpcClient.CreateBackup, ADMIN_TOKEN);
+        TestGrpcClient.awaitResult(request.send(REQUEST)).pause();
+        await().atMost(TIMEOUT).until(() -> source.blocksWritten.get() > 0);
         request.cancel();
 
-        await().atMost(PATIENCE).until(() -> blocks.end.equals("the client disconnected"));
-        blocks.wanted = 1;
-        await().atMost(PATIENCE)
-                .until(() -> new Received(open(ADMIN)).status().equals(GrpcStatus.OK));
+        await().atMost(TIMEOUT).until(() -> source.outcome.equals("the client disconnected"));
+        source.blocksToWrite = 1;
+        await().atMost(TIMEOUT)
+                .until(() -> new BackupDownload(startBackup(ADMIN_TOKEN)).status().equals(GrpcStatus.OK));
     }
 
     @Test
-    void isForAdministratorsAlone() throws Exception {
-        GrpcClientResponse<?, CreateBackupResponse> refused = open(ALICE);
+    void requiresAdministrator() throws Exception {
+        GrpcClientResponse<?, CreateBackupResponse> denied = startBackup(ALICE_TOKEN);
 
-        assertThat(GrpcCalls.end(refused)).isEqualTo(GrpcStatus.PERMISSION_DENIED);
-        assertThat(refused.statusMessage()).contains("alice", "every Secret", "system:masters");
-        assertThat(GrpcCalls.end(open(""))).isEqualTo(GrpcStatus.UNAUTHENTICATED);
-        assertThat(blocks.count.get()).isZero();
+        assertThat(TestGrpcClient.awaitStatus(denied)).isEqualTo(GrpcStatus.PERMISSION_DENIED);
+        assertThat(denied.statusMessage()).contains("alice", "every Secret", "system:masters");
+        assertThat(TestGrpcClient.awaitStatus(startBackup(""))).isEqualTo(GrpcStatus.UNAUTHENTICATED);
+        assertThat(source.blocksWritten.get()).isZero();
     }
 
     @Test
-    void saysWhyThereIsNone() throws Exception {
-        blocks.wanted = 0;
-        GrpcClientResponse<?, CreateBackupResponse> response = open(ADMIN);
+    void suggestsOfflineBackupWithoutQuorum() throws Exception {
+        source.blocksToWrite = 0;
+        GrpcClientResponse<?, CreateBackupResponse> response = startBackup(ADMIN_TOKEN);
 
-        assertThat(GrpcCalls.end(response)).isEqualTo(GrpcStatus.UNAVAILABLE);
+        assertThat(TestGrpcClient.awaitStatus(response)).isEqualTo(GrpcStatus.UNAVAILABLE);
         assertThat(response.statusMessage())
                 .startsWith("no leader; ")
                 .contains("portolan backup create FILE --data-dir DIR");
     }
 
-    private GrpcClientResponse<CreateBackupRequest, CreateBackupResponse> open(String token)
+    private GrpcClientResponse<CreateBackupRequest, CreateBackupResponse> startBackup(String token)
             throws Exception {
         // Pause on the event loop: messages that arrive before a handler is set would be lost.
-        return GrpcCalls.get(
-                calls.open(BackupServiceGrpcClient.CreateBackup, token)
+        return TestGrpcClient.awaitResult(
+                client.open(BackupServiceGrpcClient.CreateBackup, token)
                         .send(REQUEST)
                         .map(response -> {
                             response.pause();
@@ -152,22 +152,22 @@ final class BackupServiceIT {
     /**
  * Reads a backup stream to its end, and computes its size and checksum.
  */
-    private static final class Received {
+    private static final class BackupDownload {
         private final GrpcClientResponse<?, CreateBackupResponse> response;
-        private final CRC32C content = new CRC32C();
+        private final CRC32C checksum = new CRC32C();
         private long bytes;
 
-        Received(GrpcClientResponse<?, CreateBackupResponse> response) {
+        BackupDownload(GrpcClientResponse<?, CreateBackupResponse> response) {
             this.response = response;
             response.handler(message -> {
-                content.update(message.getPart().asReadOnlyByteBuffer());
+                checksum.update(message.getPart().asReadOnlyByteBuffer());
                 bytes += message.getPart().size();
             });
             response.resume();
         }
 
         GrpcStatus status() throws Exception {
-            return GrpcCalls.end(response);
+            return TestGrpcClient.awaitStatus(response);
         }
     }
 }

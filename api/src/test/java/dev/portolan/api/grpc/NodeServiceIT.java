@@ -1,7 +1,7 @@
 package dev.portolan.api.grpc;
 
-import static dev.portolan.api.grpc.AdministeredServer.ADMIN;
-import static dev.portolan.api.grpc.AdministeredServer.ALICE;
+import static dev.portolan.api.grpc.TestGrpcServer.ADMIN_TOKEN;
+import static dev.portolan.api.grpc.TestGrpcServer.ALICE_TOKEN;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NodeServiceIT {
 
     private final FakeControlCluster cluster = new FakeControlCluster();
-    private final AdministeredServer server =
-            new AdministeredServer(cluster, target -> target.write(0));
-    private final GrpcCalls calls = server.calls();
+    private final TestGrpcServer server =
+            new TestGrpcServer(cluster, target -> target.write(0));
+    private final TestGrpcClient client = server.client();
 
     @AfterEach
     void close() throws Exception {
@@ -39,12 +39,12 @@ final class NodeServiceIT {
     }
 
     @Test
-    void listsTheNodesAndHowTheyAreDoing() throws Exception {
+    void listsNodesWithRolesAndProgress() throws Exception {
         ListNodesResponse response =
-                calls.call(
+                client.call(
                         NodeServiceGrpcClient.ListNodes,
                         ListNodesRequest.getDefaultInstance(),
-                        ADMIN);
+                        ADMIN_TOKEN);
 
         assertThat(response.getSeenBy()).isEqualTo("a");
         assertThat(response.getNodesList())
@@ -59,47 +59,47 @@ final class NodeServiceIT {
     }
 
     @Test
-    void saysNothingOfProgressThatIsNotKnown() throws Exception {
+    void omitsProgressWithoutLeader() throws Exception {
         cluster.loseLeader();
 
         ListNodesResponse response =
-                calls.call(
+                client.call(
                         NodeServiceGrpcClient.ListNodes,
                         ListNodesRequest.getDefaultInstance(),
-                        ADMIN);
+                        ADMIN_TOKEN);
 
         assertThat(response.getSeenBy()).isEqualTo("b");
         assertThat(response.getNodesList()).noneMatch(ControlNode::hasProgress);
     }
 
     @Test
-    void changesTheClusterForAdministrators() throws Exception {
-        calls.call(NodeServiceGrpcClient.AddNode, add("d", "10.0.0.4", 7443), ADMIN);
-        calls.call(
+    void administratorCanChangeMembershipAndLeader() throws Exception {
+        client.call(NodeServiceGrpcClient.AddNode, addRequest("d", "10.0.0.4", 7443), ADMIN_TOKEN);
+        client.call(
                 NodeServiceGrpcClient.RemoveNode,
                 RemoveNodeRequest.newBuilder().setName("b").setForce(true).build(),
-                ADMIN);
+                ADMIN_TOKEN);
         String leader =
-                calls.call(
+                client.call(
                                 NodeServiceGrpcClient.TransferLeadership,
                                 TransferLeadershipRequest.getDefaultInstance(),
-                                ADMIN)
+                                ADMIN_TOKEN)
                         .getLeader();
 
         assertThat(leader).isEqualTo("b");
-        assertThat(cluster.asked())
+        assertThat(cluster.requests())
                 .containsExactly("add d at 10.0.0.4:7443", "remove b by force", "transfer to any");
     }
 
     @Test
-    void changesNothingForOthers() throws Exception {
-        AddNodeRequest request = add("d", "10.0.0.4", 7443);
+    void rejectsChangesFromNonAdministrators() throws Exception {
+        AddNodeRequest request = addRequest("d", "10.0.0.4", 7443);
 
-        assertThat(calls.status(NodeServiceGrpcClient.AddNode, request, ALICE))
+        assertThat(client.status(NodeServiceGrpcClient.AddNode, request, ALICE_TOKEN))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
-        assertThat(calls.status(NodeServiceGrpcClient.AddNode, request, ""))
+        assertThat(client.status(NodeServiceGrpcClient.AddNode, request, ""))
                 .isEqualTo(GrpcStatus.UNAUTHENTICATED);
-        assertThat(cluster.asked()).isEmpty();
+        assertThat(cluster.requests()).isEmpty();
     }
 
     @ParameterizedTest
@@ -109,25 +109,25 @@ final class NodeServiceIT {
         "BUSY, ABORTED",
         "UNSAFE, FAILED_PRECONDITION"
     })
-    void passesOnWhyAChangeIsRefused(Reason reason, GrpcStatus status) throws Exception {
+    void mapsRejectionReasonToStatus(Reason reason, GrpcStatus status) throws Exception {
         cluster.refuse(reason, "because");
 
         GrpcClientResponse<?, ?> response =
-                calls.respond(NodeServiceGrpcClient.AddNode, add("d", "10.0.0.4", 7443), ADMIN);
+                client.send(NodeServiceGrpcClient.AddNode, addRequest("d", "10.0.0.4", 7443), ADMIN_TOKEN);
 
-        assertThat(GrpcCalls.end(response)).isEqualTo(status);
+        assertThat(TestGrpcClient.awaitStatus(response)).isEqualTo(status);
         assertThat(response.statusMessage()).isEqualTo("because");
     }
 
     @ParameterizedTest
     @CsvSource({"'', 10.0.0.4, 7443", "D!, 10.0.0.4, 7443", "d, '', 7443", "d, 10.0.0.4, 0"})
-    void refusesWhatIsNoNodeOrAddress(String name, String host, int port) throws Exception {
-        assertThat(calls.status(NodeServiceGrpcClient.AddNode, add(name, host, port), ADMIN))
+    void rejectsInvalidNameOrAddress(String name, String host, int port) throws Exception {
+        assertThat(client.status(NodeServiceGrpcClient.AddNode, addRequest(name, host, port), ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
-        assertThat(cluster.asked()).isEmpty();
+        assertThat(cluster.requests()).isEmpty();
     }
 
-    private static AddNodeRequest add(String name, String host, int port) {
+    private static AddNodeRequest addRequest(String name, String host, int port) {
         return AddNodeRequest.newBuilder().setName(name).setHost(host).setPort(port).build();
     }
 }

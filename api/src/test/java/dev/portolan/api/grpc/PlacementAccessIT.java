@@ -48,13 +48,13 @@ import java.util.stream.Stream;
  * Tests authentication and authorization of the gRPC APIs.
  */
 final class PlacementAccessIT {
-    private static RunningPlacements federation;
-    private static GrpcCalls calls;
+    private static PlacementApiFixture federation;
+    private static TestGrpcClient client;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        federation = new RunningPlacements(folder);
-        calls = federation.calls();
+    static void start(@TempDir Path directory) {
+        federation = new PlacementApiFixture(directory);
+        client = federation.client();
     }
 
     @AfterAll
@@ -63,53 +63,53 @@ final class PlacementAccessIT {
     }
 
     @Test
-    void callersMayDoWhatKubectlWouldLetThemDo() throws Exception {
+    void enforcesSameRbacAsKubernetesApi() throws Exception {
         PlaceRequest inShop =
                 PlaceRequest.newBuilder().setManifest(deployment("edited", 1)).build();
         assertThat(
-                        calls.call(
+                        client.call(
                                         PlacementServiceGrpcClient.Place,
                                         inShop,
-                                        RunningPlacements.EDITOR)
+                                        PlacementApiFixture.EDITOR_TOKEN)
                                 .getCommitted())
                 .isTrue();
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.Place,
                                 PlaceRequest.newBuilder()
                                         .setManifest(
                                                 deployment("edited", 1).replace("shop", "default"))
                                         .setDryRun(true)
                                         .build(),
-                                RunningPlacements.EDITOR))
+                                PlacementApiFixture.EDITOR_TOKEN))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.WhatIf,
                                 WhatIfRequest.getDefaultInstance(),
-                                RunningPlacements.EDITOR))
+                                PlacementApiFixture.EDITOR_TOKEN))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.WatchPlacements,
                                 WatchPlacementsRequest.getDefaultInstance(),
-                                RunningPlacements.EDITOR))
+                                PlacementApiFixture.EDITOR_TOKEN))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
     }
 
     @Test
-    void saysNothingOfWhatACallerMayNotSee() throws Exception {
-        String elsewhere = deployment("secret", 1).replace("shop", "default");
-        assertThat(refusal(PlacementServiceGrpcClient.Drain, drain("lon")))
-                .isEqualTo(refusal(PlacementServiceGrpcClient.Drain, drain("fra")))
+    void doesNotRevealExistenceToUnauthorizedCaller() throws Exception {
+        String otherNamespaceManifest = deployment("secret", 1).replace("shop", "default");
+        assertThat(statusAsEditor(PlacementServiceGrpcClient.Drain, drainRequest("lon")))
+                .isEqualTo(statusAsEditor(PlacementServiceGrpcClient.Drain, drainRequest("fra")))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(
-                        refusal(
+                        statusAsEditor(
                                 PlacementServiceGrpcClient.Reserve,
-                                ReserveRequest.newBuilder().setManifest(elsewhere).build()))
+                                ReserveRequest.newBuilder().setManifest(otherNamespaceManifest).build()))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(
-                        refusal(
+                        statusAsEditor(
                                 PlacementServiceGrpcClient.Release,
                                 ReleaseRequest.newBuilder()
                                         .setWorkload(
@@ -120,16 +120,16 @@ final class PlacementAccessIT {
     }
 
     @Test
-    void refusesAnOversizedBatch() throws Exception {
+    void rejectsOversizedBatch() throws Exception {
         PlaceBatchRequest batch =
                 PlaceBatchRequest.newBuilder()
                         .setDryRun(true)
                         .addAllManifests(Collections.nCopies(501, "{}"))
                         .build();
         var response =
-                calls.respond(
-                        PlacementServiceGrpcClient.PlaceBatch, batch, RunningPlacements.EDITOR);
-        assertThat(GrpcCalls.end(response)).isEqualTo(GrpcStatus.INVALID_ARGUMENT);
+                client.send(
+                        PlacementServiceGrpcClient.PlaceBatch, batch, PlacementApiFixture.EDITOR_TOKEN);
+        assertThat(TestGrpcClient.awaitStatus(response)).isEqualTo(GrpcStatus.INVALID_ARGUMENT);
         assertThat(response.statusMessage()).contains("at most 500 manifests");
     }
 
@@ -138,14 +138,14 @@ final class PlacementAccessIT {
      */
     @ParameterizedTest
     @MethodSource("servedMethods")
-    void everyMethodRefusesAUserWithoutRoles(String service, String method) throws Exception {
+    void everyMethodDeniesUserWithoutRoles(String service, String method) throws Exception {
         for (Message.Builder request : validRequests(method)) {
             assertThat(
-                            calls.status(
-                                    GrpcCalls.<Message, Empty>method(
+                            client.status(
+                                    TestGrpcClient.<Message, Empty>method(
                                             service, method, Empty.newBuilder()),
                                     request.build(),
-                                    RunningPlacements.NO_ROLES))
+                                    PlacementApiFixture.NO_ROLES_TOKEN))
                     .as("%s", request)
                     .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         }
@@ -182,16 +182,16 @@ final class PlacementAccessIT {
         var workload = reference("web");
         return switch (method) {
             case "Place" ->
-                    andAsDryRuns(
+                    withDryRunVariants(
                             PlaceRequest.newBuilder().setManifest(manifest),
                             PlaceRequest.newBuilder().setWorkload(workload));
             case "PlaceBatch" ->
-                    andAsDryRuns(PlaceBatchRequest.newBuilder().addManifests(manifest));
-            case "Rebalance" -> andAsDryRuns(RebalanceRequest.newBuilder());
+                    withDryRunVariants(PlaceBatchRequest.newBuilder().addManifests(manifest));
+            case "Rebalance" -> withDryRunVariants(RebalanceRequest.newBuilder());
             case "Reserve" -> List.of(ReserveRequest.newBuilder().setManifest(manifest));
             case "Release" -> List.of(ReleaseRequest.newBuilder().setWorkload(workload));
             case "Explain" -> List.of(ExplainRequest.newBuilder().setWorkload(workload));
-            case "Drain" -> List.of(drain("fra").toBuilder());
+            case "Drain" -> List.of(drainRequest("fra").toBuilder());
             case "Follow" ->
                     List.of(
                             FollowRequest.newBuilder()
@@ -200,7 +200,7 @@ final class PlacementAccessIT {
         };
     }
 
-    private static List<Message.Builder> andAsDryRuns(Message.Builder... requests) {
+    private static List<Message.Builder> withDryRunVariants(Message.Builder... requests) {
         return Stream.of(requests)
                 .flatMap(request ->
                         Stream.of(
@@ -216,10 +216,10 @@ final class PlacementAccessIT {
     @Test
     void anEmptyBatchCannotStartADryRunWithoutRoles() throws Exception {
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.PlaceBatch,
                                 PlaceBatchRequest.newBuilder().setDryRun(true).build(),
-                                RunningPlacements.NO_ROLES))
+                                PlacementApiFixture.NO_ROLES_TOKEN))
                 .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
     }
 
@@ -233,25 +233,25 @@ final class PlacementAccessIT {
                 spec: {resourceSelectors: [{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding}]}
                 """;
         assertThat(
-                        refusal(
+                        statusAsEditor(
                                 PlacementServiceGrpcClient.PlaceBatch,
                                 PlaceBatchRequest.newBuilder().addManifests(policy).build()))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
     }
 
-    private static DrainRequest drain(String cluster) {
+    private static DrainRequest drainRequest(String cluster) {
         return DrainRequest.newBuilder().setCluster(cluster).build();
     }
 
-    private static <Q, A> GrpcStatus refusal(ServiceMethod<A, Q> method, Q request)
+    private static <Q, A> GrpcStatus statusAsEditor(ServiceMethod<A, Q> method, Q request)
             throws Exception {
-        return calls.status(method, request, RunningPlacements.EDITOR);
+        return client.status(method, request, PlacementApiFixture.EDITOR_TOKEN);
     }
 
     @Test
-    void storesNothingForAStranger() throws Exception {
+    void storesNothingForAnonymousCaller() throws Exception {
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.Place,
                                 PlaceRequest.newBuilder()
                                         .setManifest(deployment("strange", 1))
@@ -262,10 +262,10 @@ final class PlacementAccessIT {
     }
 
     @Test
-    void knowsACallerByItsCertificate() throws Exception {
-        try (GrpcCalls certified = federation.callsWithCertificate("bob")) {
+    void authenticatesWithClientCertificate() throws Exception {
+        try (TestGrpcClient certificateClient = federation.clientWithCertificate("bob")) {
             assertThat(
-                            certified.status(
+                            certificateClient.status(
                                     PlacementServiceGrpcClient.Explain,
                                     ExplainRequest.newBuilder()
                                             .setWorkload(reference("nobody"))

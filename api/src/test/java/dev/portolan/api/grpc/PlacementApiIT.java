@@ -40,15 +40,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Tests the responses of {@code PlacementService} and the objects that its calls store, on a real control node.
  */
 final class PlacementApiIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static RunningPlacements federation;
-    private static GrpcCalls calls;
+    private static PlacementApiFixture federation;
+    private static TestGrpcClient client;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        federation = new RunningPlacements(folder);
-        calls = federation.calls();
+    static void start(@TempDir Path directory) {
+        federation = new PlacementApiFixture(directory);
+        client = federation.client();
     }
 
     @AfterAll
@@ -57,7 +57,7 @@ final class PlacementApiIT {
     }
 
     @Test
-    void leavesNothingOfADryRun() throws Exception {
+    void dryRunStoresNothing() throws Exception {
         PlaceResponse response = place(deployment("dry", 3), true);
 
         assertThat(response.getCommitted()).isFalse();
@@ -67,26 +67,26 @@ final class PlacementApiIT {
     }
 
     @Test
-    void placesSeveralTogetherOrSaysWhereTheyWouldGo() throws Exception {
+    void placesBatchWithAndWithoutDryRun() throws Exception {
         PlaceBatchRequest request =
                 PlaceBatchRequest.newBuilder()
                         .addManifests(deployment("one", 1))
                         .addManifests(deployment("two", 2))
                         .setDryRun(true)
                         .build();
-        PlaceBatchResponse would = batch(request);
-        assertThat(would.getCommitted()).isFalse();
-        assertThat(replicas(would)).containsExactly(1, 2);
+        PlaceBatchResponse dryRun = placeBatch(request);
+        assertThat(dryRun.getCommitted()).isFalse();
+        assertThat(replicas(dryRun)).containsExactly(1, 2);
         assertThat(federation.deployment("one")).isEmpty();
 
-        PlaceBatchResponse placed = batch(request.toBuilder().setDryRun(false).build());
+        PlaceBatchResponse placed = placeBatch(request.toBuilder().setDryRun(false).build());
         assertThat(placed.getCommitted()).isTrue();
         assertThat(replicas(placed)).containsExactly(1, 2);
         assertThat(federation.placement("two")).isPresent();
     }
 
-    private static PlaceBatchResponse batch(PlaceBatchRequest request) throws Exception {
-        return calls.call(PlacementServiceGrpcClient.PlaceBatch, request, RunningPlacements.TOKEN);
+    private static PlaceBatchResponse placeBatch(PlaceBatchRequest request) throws Exception {
+        return client.call(PlacementServiceGrpcClient.PlaceBatch, request, PlacementApiFixture.ADMIN_TOKEN);
     }
 
     private static List<Integer> replicas(PlaceBatchResponse response) {
@@ -96,37 +96,37 @@ final class PlacementApiIT {
     }
 
     @Test
-    void holdsRoomUntilItIsUsedGivenBackOrOver() throws Exception {
+    void reservationEndsWhenUsedReleasedOrExpired() throws Exception {
         ReserveResponse reserved = reserve("kept", 0);
         assertThat(reserved.getDecision().getClusters(0).getReplicas()).isEqualTo(2);
         assertThat(reserved.getUntilMillis()).isGreaterThan(System.currentTimeMillis());
         assertThat(annotations("kept")).containsKey("portolan.dev/reserved-until");
         place(deployment("kept", 2), false);
         assertThat(annotations("kept")).doesNotContainKey("portolan.dev/reserved-until");
-        ReleaseRequest kept = ReleaseRequest.newBuilder().setWorkload(reference("kept")).build();
-        assertThat(calls.status(PlacementServiceGrpcClient.Release, kept, RunningPlacements.TOKEN))
+        ReleaseRequest releaseRequest = ReleaseRequest.newBuilder().setWorkload(reference("kept")).build();
+        assertThat(client.status(PlacementServiceGrpcClient.Release, releaseRequest, PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.NOT_FOUND);
 
         reserve("dropped", 60);
-        calls.call(
+        client.call(
                 PlacementServiceGrpcClient.Release,
                 ReleaseRequest.newBuilder().setWorkload(reference("dropped")).build(),
-                RunningPlacements.TOKEN);
-        await().atMost(PATIENCE).until(() -> federation.placement("dropped").isEmpty());
+                PlacementApiFixture.ADMIN_TOKEN);
+        await().atMost(TIMEOUT).until(() -> federation.placement("dropped").isEmpty());
 
         reserve("over", 1);
-        await().atMost(PATIENCE).until(() -> federation.deployment("over").isEmpty());
-        await().atMost(PATIENCE).until(() -> federation.placement("over").isEmpty());
+        await().atMost(TIMEOUT).until(() -> federation.deployment("over").isEmpty());
+        await().atMost(TIMEOUT).until(() -> federation.placement("over").isEmpty());
     }
 
     private static ReserveResponse reserve(String name, int seconds) throws Exception {
-        return calls.call(
+        return client.call(
                 PlacementServiceGrpcClient.Reserve,
                 ReserveRequest.newBuilder()
                         .setManifest(deployment(name, 2))
                         .setSeconds(seconds)
                         .build(),
-                RunningPlacements.TOKEN);
+                PlacementApiFixture.ADMIN_TOKEN);
     }
 
     private static Map<String, String> annotations(String name) {
@@ -134,7 +134,7 @@ final class PlacementApiIT {
     }
 
     @Test
-    void putsADecisionInForce() throws Exception {
+    void placeCommitsDecision() throws Exception {
         PlaceResponse response = place(deployment("stored", 2), false);
 
         assertThat(response.getCommitted()).isTrue();
@@ -147,7 +147,7 @@ final class PlacementApiIT {
     }
 
     @Test
-    void doesARepeatedCallOnce() throws Exception {
+    void placeIsIdempotent() throws Exception {
         PlaceResponse first = place(deployment("again", 2), false);
         StoredObject deployment = federation.deployment("again").orElseThrow();
         StoredObject placement = federation.placement("again").orElseThrow();
@@ -163,7 +163,7 @@ final class PlacementApiIT {
     }
 
     @Test
-    void putsAChangedNumberInForce() throws Exception {
+    void placeAppliesChangedReplicaCount() throws Exception {
         place(deployment("grows", 1), false);
 
         assertThat(place(deployment("grows", 4), false).getDecision().getClusters(0).getReplicas())
@@ -171,14 +171,14 @@ final class PlacementApiIT {
     }
 
     @Test
-    void explainsADecisionInForce() throws Exception {
+    void explainsCurrentPlacement() throws Exception {
         place(deployment("why", 2), false);
 
         ExplainResponse response =
-                calls.call(
+                client.call(
                         PlacementServiceGrpcClient.Explain,
                         ExplainRequest.newBuilder().setWorkload(reference("why")).build(),
-                        RunningPlacements.TOKEN);
+                        PlacementApiFixture.ADMIN_TOKEN);
 
         assertThat(response.getDecision().getReason()).isEqualTo("all to fra");
         assertThat(response.getDecision().getVerdicts(0).getReason())
@@ -187,40 +187,40 @@ final class PlacementApiIT {
     }
 
     @Test
-    void refusesAManifestThatTheSchemaRefuses() throws Exception {
+    void rejectsManifestThatViolatesSchema() throws Exception {
         assertThat(
-                        calls.status(
+                        client.status(
                                 PlacementServiceGrpcClient.Place,
                                 PlaceRequest.newBuilder()
                                         .setManifest(
                                                 deployment("wrong", 1)
                                                         .replace("replicas: 1", "replicas: many"))
                                         .build(),
-                                RunningPlacements.TOKEN))
+                                PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
         assertThat(federation.deployment("wrong")).isEmpty();
     }
 
     @Test
-    void tellsAWatcherOfADecisionUntilItCancels() throws Exception {
-        int before = federation.store().watches();
-        List<WatchPlacementsResponse> seen = new CopyOnWriteArrayList<>();
+    void watchStreamsDecisionsUntilCancelled() throws Exception {
+        int initialWatches = federation.store().openWatches();
+        List<WatchPlacementsResponse> events = new CopyOnWriteArrayList<>();
         GrpcClientRequest<WatchPlacementsRequest, WatchPlacementsResponse> call =
-                calls.open(PlacementServiceGrpcClient.WatchPlacements, RunningPlacements.TOKEN);
+                client.open(PlacementServiceGrpcClient.WatchPlacements, PlacementApiFixture.ADMIN_TOKEN);
         GrpcClientResponse<WatchPlacementsRequest, WatchPlacementsResponse> response =
-                GrpcCalls.get(
+                TestGrpcClient.awaitResult(
                         call.send(
                                 WatchPlacementsRequest.newBuilder()
-                                        .setNamespace(RunningPlacements.SHOP.name())
+                                        .setNamespace(PlacementApiFixture.SHOP.name())
                                         .build()));
         response.exceptionHandler(cancelled -> {});
-        response.handler(seen::add);
-        await().atMost(PATIENCE).until(() -> federation.store().watches() == before + 1);
+        response.handler(events::add);
+        await().atMost(TIMEOUT).until(() -> federation.store().openWatches() == initialWatches + 1);
 
         place(deployment("seen", 2), false);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
-                        seen.stream()
+                        events.stream()
                                 .anyMatch(change ->
                                         change.getDecision().getWorkload().getName().equals("seen")
                                                 && change.getChange()
@@ -228,13 +228,13 @@ final class PlacementApiIT {
                                                                 .CHANGE_PUT));
 
         call.cancel();
-        await().atMost(PATIENCE).until(() -> federation.store().watches() == before);
+        await().atMost(TIMEOUT).until(() -> federation.store().openWatches() == initialWatches);
     }
 
     private static PlaceResponse place(String manifest, boolean dryRun) throws Exception {
-        return calls.call(
+        return client.call(
                 PlacementServiceGrpcClient.Place,
                 PlaceRequest.newBuilder().setManifest(manifest).setDryRun(dryRun).build(),
-                RunningPlacements.TOKEN);
+                PlacementApiFixture.ADMIN_TOKEN);
     }
 }

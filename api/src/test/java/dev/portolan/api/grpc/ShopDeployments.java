@@ -33,7 +33,7 @@ final class ShopDeployments {
         return WorkloadReference.newBuilder()
                 .setApiVersion("apps/v1")
                 .setKind("Deployment")
-                .setNamespace(RunningPlacements.SHOP.name())
+                .setNamespace(PlacementApiFixture.SHOP.name())
                 .setName(name)
                 .build();
     }

@@ -14,30 +14,30 @@ import java.util.stream.IntStream;
 /** Requests that used to exhaust a node, fail with 500, or store what Go clients cannot decode. */
 class HostileInputTest {
     private static final String CORE = "/api/v1/namespaces/default/";
-    private static final String MAPS = CORE + "configmaps";
-    private static final String MAP = MAPS + "/a";
+    private static final String CONFIG_MAPS = CORE + "configmaps";
+    private static final String CONFIG_MAP = CONFIG_MAPS + "/a";
     private static final String STRATEGIC = "application/strategic-merge-patch+json";
 
-    private final ApiCalls api = new ApiCalls();
+    private final InProcessApiClient api = new InProcessApiClient();
 
     @BeforeEach
     void createConfigMap() {
-        assertThat(api.post(MAPS, json("{'metadata':{'name':'a'},'data':{'k':'v'}}")).code())
+        assertThat(api.post(CONFIG_MAPS, json("{'metadata':{'name':'a'},'data':{'k':'v'}}")).code())
                 .isEqualTo(201);
     }
 
     @Test
     void boundsJsonPatches() {
-        refused(
+        assertRejected(
                 jsonPatch(repeat(24, "{'op':'copy','from':'/data','path':'/data/#'}")),
                 422,
                 "sum of all copies");
-        refused(jsonPatch(repeat(10_001, "{}")), 400, "at most 10000 operations");
-        refused(
+        assertRejected(jsonPatch(repeat(10_001, "{}")), 400, "at most 10000 operations");
+        assertRejected(
                 jsonPatch("{'op':'add','value':1,'path':'" + "/a".repeat(100_000) + "'}"),
                 400,
                 "100 steps");
-        refused(
+        assertRejected(
                 jsonPatch(
                         repeat(
                                 3000,
@@ -48,15 +48,15 @@ class HostileInputTest {
 
     @Test
     void boundsBodies() {
-        refused(api.post(MAPS, "[".repeat(100_000)), 400, "levels of nesting");
-        refused(api.post(MAPS, "[" + repeat(100_001, "{}") + "]"), 400, "100000 values");
-        refused(
-                api.merge(MAP, json("{'data':{'" + "k".repeat(3000) + "':''}}")),
+        assertRejected(api.post(CONFIG_MAPS, "[".repeat(100_000)), 400, "levels of nesting");
+        assertRejected(api.post(CONFIG_MAPS, "[" + repeat(100_001, "{}") + "]"), 400, "100000 values");
+        assertRejected(
+                api.mergePatch(CONFIG_MAP, json("{'data':{'" + "k".repeat(3000) + "':''}}")),
                 400,
                 "field name");
-        refused(yaml(MAPS, "a: &a [x, x]\nb: [*a, *a]"), 400, "YAML alias");
-        refused(yaml(MAPS, "a: " + "x".repeat(2_000_000)), 400, "YAML line");
-        refused(yaml(MAPS, "a: " + "[".repeat(5000)), 400, "levels of nesting");
+        assertRejected(postYaml(CONFIG_MAPS, "a: &a [x, x]\nb: [*a, *a]"), 400, "YAML alias");
+        assertRejected(postYaml(CONFIG_MAPS, "a: " + "x".repeat(2_000_000)), 400, "YAML line");
+        assertRejected(postYaml(CONFIG_MAPS, "a: " + "[".repeat(5000)), 400, "levels of nesting");
     }
 
     @Test
@@ -66,17 +66,17 @@ class HostileInputTest {
         String type = "\n\017\n\002v1\022\011ConfigMap";
         int length = 0x42 + (16 << 14);
         String body = "k8s\0" + type + "\022\u0080\020" + "\022\0".repeat(length / 2);
-        refused(
-                api.call("POST", MAPS, "application/vnd.kubernetes.protobuf", body),
+        assertRejected(
+                api.call("POST", CONFIG_MAPS, "application/vnd.kubernetes.protobuf", body),
                 400,
                 "100000 values");
     }
 
     @Test
     void boundsNumbersAndQuantities() {
-        refused(api.merge(MAP, json("{'x':1e999999999}")), 400, "beyond the range");
-        refused(yaml(MAPS, "x: " + "9".repeat(500)), 400, "100 characters");
-        refused(
+        assertRejected(api.mergePatch(CONFIG_MAP, json("{'x':1e999999999}")), 400, "beyond the range");
+        assertRejected(postYaml(CONFIG_MAPS, "x: " + "9".repeat(500)), 400, "100 characters");
+        assertRejected(
                 api.post(
                         CORE + "resourcequotas",
                         json(
@@ -89,26 +89,26 @@ class HostileInputTest {
 
     @Test
     void boundsMetadataAndSelectors() {
-        refused(metadata("'labels':{'" + "a.".repeat(1000) + "a':''}"), 422, "label's key");
-        refused(metadata("'labels':{" + repeat(1001, "'k#':''") + "}"), 422, "1000 entries");
-        refused(
-                metadata("'managedFields':[" + repeat(129, "{'manager':'m#'}") + "]"),
+        assertRejected(patchMetadata("'labels':{'" + "a.".repeat(1000) + "a':''}"), 422, "label's key");
+        assertRejected(patchMetadata("'labels':{" + repeat(1001, "'k#':''") + "}"), 422, "1000 entries");
+        assertRejected(
+                patchMetadata("'managedFields':[" + repeat(129, "{'manager':'m#'}") + "]"),
                 413,
                 "128 entries");
         // The value becomes a field name in managedFields, which the store could not parse again.
-        refused(metadata("'finalizers':['" + "f".repeat(60_000) + "']"), 413, "list key");
-        refused(api.get(MAPS + "?labelSelector=" + repeat(101, "a")), 400, "100 terms");
-        refused(
-                api.get(MAPS + "?fieldSelector=" + repeat(101, "metadata.name=a")),
+        assertRejected(patchMetadata("'finalizers':['" + "f".repeat(60_000) + "']"), 413, "list key");
+        assertRejected(api.get(CONFIG_MAPS + "?labelSelector=" + repeat(101, "a")), 400, "100 terms");
+        assertRejected(
+                api.get(CONFIG_MAPS + "?fieldSelector=" + repeat(101, "metadata.name=a")),
                 400,
                 "100 terms");
     }
 
     @Test
     void boundsErrorsAndWarnings() {
-        ApiCalls.Reply invalid = api.merge(MAP, json("{'data':{" + repeat(5000, "'k#':1") + "}}"));
+        InProcessApiClient.Response invalid = api.mergePatch(CONFIG_MAP, json("{'data':{" + repeat(5000, "'k#':1") + "}}"));
         assertThat(invalid.json().items("details", "causes")).hasSize(100);
-        assertThat(api.merge(MAP, json("{" + repeat(5000, "'\\u0000#':1") + "}")).warnings())
+        assertThat(api.mergePatch(CONFIG_MAP, json("{" + repeat(5000, "'\\u0000#':1") + "}")).warnings())
                 .hasSize(32)
                 .allMatch(warning -> warning.matches("[ -~]+"));
     }
@@ -116,18 +116,18 @@ class HostileInputTest {
     @Test
     void mergesLongLists() {
         String patch = json("{'metadata':{'finalizers':[" + repeat(20_000, "'a.b/f#'") + "]}}");
-        api.merge(MAP, patch);
-        assertThat(api.call("PATCH", MAP, STRATEGIC, patch).json().items("metadata", "finalizers"))
+        api.mergePatch(CONFIG_MAP, patch);
+        assertThat(api.call("PATCH", CONFIG_MAP, STRATEGIC, patch).json().items("metadata", "finalizers"))
                 .hasSize(20_000);
     }
 
     @Test
-    void refusesAMergeKeyThatRepeatsOften() {
-        metadata("'ownerReferences':[{'uid':'u','name':'n','kind':'K','apiVersion':'v1'}]");
-        refused(
+    void rejectsTooManyRepetitionsOfAMergeKey() {
+        patchMetadata("'ownerReferences':[{'uid':'u','name':'n','kind':'K','apiVersion':'v1'}]");
+        assertRejected(
                 api.call(
                         "PATCH",
-                        MAP,
+                        CONFIG_MAP,
                         STRATEGIC,
                         json(
                                 "{'metadata':{'ownerReferences':["
@@ -155,15 +155,15 @@ class HostileInputTest {
                     events     | lastTimestamp: "0000-01-01T00:00:00+01:00"              | must be a time
                     """)
     void refusesValuesThatGoCannotDecode(String plural, String field, String message) {
-        ApiCalls.Reply reply = yaml(CORE + plural, "metadata: {name: b}\n" + field);
-        refused(reply, 422, message);
-        assertThat(reply.text("message")).doesNotContain("hunter2");
+        InProcessApiClient.Response response = postYaml(CORE + plural, "metadata: {name: b}\n" + field);
+        assertRejected(response, 422, message);
+        assertThat(response.text("message")).doesNotContain("hunter2");
     }
 
     @Test
     void storesNumbersAndTimesAsGoWritesThem() {
-        ApiCalls.Reply event =
-                yaml(
+        InProcessApiClient.Response event =
+                postYaml(
                         CORE + "events",
                         "{metadata: {name: e}, involvedObject: {}, count: 2.0, eventTime:"
                                 + " '2026-01-01T00:00:00.5Z'}");
@@ -172,24 +172,24 @@ class HostileInputTest {
     }
 
     @Test
-    void deletesNoPartOfACollectionThatItRefuses() {
-        yaml("/api/v1/namespaces", "metadata: {name: a}");
-        refused(api.delete("/api/v1/namespaces", ""), 405, "does not allow");
+    void rejectedDeleteCollectionDeletesNothing() {
+        postYaml("/api/v1/namespaces", "metadata: {name: a}");
+        assertRejected(api.delete("/api/v1/namespaces", ""), 405, "does not allow");
         assertThat(api.get("/api/v1/namespaces/a").code()).isEqualTo(200);
 
-        yaml(MAPS, "metadata: {name: b}");
-        String uid = api.get(MAP).text("metadata", "uid");
-        refused(
-                api.delete(MAPS, json("{'preconditions':{'uid':'" + uid + "'}}")),
+        postYaml(CONFIG_MAPS, "metadata: {name: b}");
+        String uid = api.get(CONFIG_MAP).text("metadata", "uid");
+        assertRejected(
+                api.delete(CONFIG_MAPS, json("{'preconditions':{'uid':'" + uid + "'}}")),
                 409,
                 "Precondition");
-        assertThat(api.get(MAP).code()).isEqualTo(200);
+        assertThat(api.get(CONFIG_MAP).code()).isEqualTo(200);
     }
 
     @Test
     void refusesAnAggregationRuleWithAnUnknownOperator() {
-        refused(
-                yaml(
+        assertRejected(
+                postYaml(
                         "/apis/rbac.authorization.k8s.io/v1/clusterroles",
                         "{metadata: {name: a}, aggregationRule: {clusterRoleSelectors:"
                                 + " [{matchExpressions: [{key: a, operator: a}]}]}}"),
@@ -209,24 +209,24 @@ class HostileInputTest {
                 ".inf"
             })
     void refusesMalformedYamlScalars(String scalar) {
-        assertThat(yaml(MAPS, "metadata: {name: b}\nimmutable: " + scalar).code()).isIn(400, 422);
+        assertThat(postYaml(CONFIG_MAPS, "metadata: {name: b}\nimmutable: " + scalar).code()).isIn(400, 422);
     }
 
-    private ApiCalls.Reply metadata(String field) {
-        return api.merge(MAP, json("{'metadata':{" + field + "}}"));
+    private InProcessApiClient.Response patchMetadata(String field) {
+        return api.mergePatch(CONFIG_MAP, json("{'metadata':{" + field + "}}"));
     }
 
-    private ApiCalls.Reply jsonPatch(String operations) {
-        return api.call("PATCH", MAP, "application/json-patch+json", json("[" + operations + "]"));
+    private InProcessApiClient.Response jsonPatch(String operations) {
+        return api.call("PATCH", CONFIG_MAP, "application/json-patch+json", json("[" + operations + "]"));
     }
 
-    private ApiCalls.Reply yaml(String path, String text) {
+    private InProcessApiClient.Response postYaml(String path, String text) {
         return api.call("POST", path, "application/yaml", text);
     }
 
-    private static void refused(ApiCalls.Reply reply, int code, String message) {
-        assertThat(reply.text("message")).contains(message).hasSizeLessThan(40_000);
-        assertThat(reply.code()).isEqualTo(code);
+    private static void assertRejected(InProcessApiClient.Response response, int code, String message) {
+        assertThat(response.text("message")).contains(message).hasSizeLessThan(40_000);
+        assertThat(response.code()).isEqualTo(code);
     }
 
     /** Joins copies of an item with commas; {@code #} stands for the copy's number. */

@@ -8,23 +8,23 @@ class KubernetesApiTest {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 
-    private final ApiCalls api = new ApiCalls();
+    private final InProcessApiClient api = new InProcessApiClient();
 
     @Test
-    void givesANewObjectWhatTheServerOwns() {
-        ApiCalls.Reply made =
+    void createSetsServerManagedMetadata() {
+        InProcessApiClient.Response created =
                 api.post(CONFIG_MAPS, configMap("{\"name\":\"a\",\"creationTimestamp\":null}"));
-        assertThat(made.code()).isEqualTo(201);
-        assertThat(made.text("metadata", "uid"))
+        assertThat(created.code()).isEqualTo(201);
+        assertThat(created.text("metadata", "uid"))
                 .matches("[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-.*");
-        assertThat(made.text("metadata", "creationTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
-        assertThat(made.text("metadata", "namespace")).isEqualTo("default");
-        assertThat(made.text("metadata", "generation")).isEqualTo("1");
-        assertThat(made.text("metadata", "resourceVersion")).isEqualTo("2");
+        assertThat(created.text("metadata", "creationTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
+        assertThat(created.text("metadata", "namespace")).isEqualTo("default");
+        assertThat(created.text("metadata", "generation")).isEqualTo("1");
+        assertThat(created.text("metadata", "resourceVersion")).isEqualTo("2");
     }
 
     @Test
-    void makesUpANameFromAPrefix() {
+    void generatesANameFromGenerateName() {
         String body = configMap("{\"generateName\":\"job-\"}");
         String first = api.post(CONFIG_MAPS, body).text("metadata", "name");
         String second = api.post(CONFIG_MAPS, body).text("metadata", "name");
@@ -32,16 +32,16 @@ class KubernetesApiTest {
     }
 
     @Test
-    void refusesASecondObjectOfAName() {
+    void rejectsADuplicateName() {
         api.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
-        ApiCalls.Reply second = api.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
+        InProcessApiClient.Response second = api.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
         assertThat(second.code()).isEqualTo(409);
         assertThat(second.text("reason")).isEqualTo("AlreadyExists");
         assertThat(second.text("message")).isEqualTo("configmaps \"a\" already exists");
     }
 
     @Test
-    void refusesAnObjectThatIsNotWhatItsPathSays() {
+    void rejectsBodiesThatAreMalformedOrDoNotMatchThePath() {
         assertThat(
                         api.post(
                                         CONFIG_MAPS,
@@ -66,7 +66,7 @@ class KubernetesApiTest {
 
     @Test
     void readsYaml() {
-        ApiCalls.Reply made =
+        InProcessApiClient.Response created =
                 api.call(
                         "POST",
                         CONFIG_MAPS,
@@ -77,75 +77,75 @@ class KubernetesApiTest {
                         metadata: {name: a}
                         data: {on: "yes"}
                         """);
-        assertThat(made.text("data", "on")).isEqualTo("yes");
+        assertThat(created.text("data", "on")).isEqualTo("yes");
     }
 
     @Test
-    void countsGenerationsOfTheSpecAlone() {
+    void onlySpecChangesIncrementTheGeneration() {
         api.post(DEPLOYMENTS, deployment(2));
         assertThat(
-                        api.merge(DEPLOYMENTS + "/web", "{\"metadata\":{\"labels\":{\"a\":\"b\"}}}")
+                        api.mergePatch(DEPLOYMENTS + "/web", "{\"metadata\":{\"labels\":{\"a\":\"b\"}}}")
                                 .text("metadata", "generation"))
                 .isEqualTo("1");
         assertThat(
-                        api.merge(DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":3}}")
+                        api.mergePatch(DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":3}}")
                                 .text("metadata", "generation"))
                 .isEqualTo("2");
         assertThat(
-                        api.merge(DEPLOYMENTS + "/web/status", "{\"status\":{\"replicas\":3}}")
+                        api.mergePatch(DEPLOYMENTS + "/web/status", "{\"status\":{\"replicas\":3}}")
                                 .text("metadata", "generation"))
                 .isEqualTo("2");
     }
 
     @Test
-    void leavesItsOwnFieldsToNobody() {
+    void clientsCannotChangeServerManagedMetadata() {
         String uid = api.post(DEPLOYMENTS, deployment(2)).text("metadata", "uid");
-        ApiCalls.Reply patched =
-                api.merge(
+        InProcessApiClient.Response patched =
+                api.mergePatch(
                         DEPLOYMENTS + "/web",
                         "{\"metadata\":{\"creationTimestamp\":\"2001-01-01T00:00:00Z\",\"generation\":9}}");
         assertThat(patched.text("metadata", "creationTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
         assertThat(patched.text("metadata", "generation")).isEqualTo("1");
         assertThat(patched.text("metadata", "uid")).isEqualTo(uid);
-        assertThat(api.merge(DEPLOYMENTS + "/web", "{\"metadata\":{\"uid\":\"another\"}}").code())
+        assertThat(api.mergePatch(DEPLOYMENTS + "/web", "{\"metadata\":{\"uid\":\"another\"}}").code())
                 .isEqualTo(409);
     }
 
     @Test
-    void keepsTheRevisionOfAnObjectThatDoesNotChange() {
+    void noOpPatchKeepsTheResourceVersion() {
         String before = api.post(DEPLOYMENTS, deployment(2)).text("metadata", "resourceVersion");
         String after =
-                api.merge(DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":2}}")
+                api.mergePatch(DEPLOYMENTS + "/web", "{\"spec\":{\"replicas\":2}}")
                         .text("metadata", "resourceVersion");
         assertThat(after).isEqualTo(before);
     }
 
     @Test
-    void holdsAChangeToTheResourceVersionThatItNames() {
+    void rejectsAPatchWithAStaleResourceVersion() {
         String revision = api.post(DEPLOYMENTS, deployment(2)).text("metadata", "resourceVersion");
         String patch =
                 "{\"metadata\":{\"resourceVersion\":\""
                         + revision
                         + "\"},\"spec\":{\"replicas\":%d}}";
-        assertThat(api.merge(DEPLOYMENTS + "/web", patch.formatted(3)).code()).isEqualTo(200);
-        ApiCalls.Reply late = api.merge(DEPLOYMENTS + "/web", patch.formatted(4));
-        assertThat(late.code()).isEqualTo(409);
-        assertThat(late.text("reason")).isEqualTo("Conflict");
+        assertThat(api.mergePatch(DEPLOYMENTS + "/web", patch.formatted(3)).code()).isEqualTo(200);
+        InProcessApiClient.Response stale = api.mergePatch(DEPLOYMENTS + "/web", patch.formatted(4));
+        assertThat(stale.code()).isEqualTo(409);
+        assertThat(stale.text("reason")).isEqualTo("Conflict");
     }
 
     @Test
     void scalesThroughTheSubresource() {
         api.post(DEPLOYMENTS, deployment(2));
-        ApiCalls.Reply scale = api.get(DEPLOYMENTS + "/web/scale");
+        InProcessApiClient.Response scale = api.get(DEPLOYMENTS + "/web/scale");
         assertThat(scale.text("kind")).isEqualTo("Scale");
         assertThat(scale.text("spec", "replicas")).isEqualTo("2");
         assertThat(scale.text("status", "selector")).isEqualTo("app=web");
         assertThat(
-                        api.merge(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":5}}")
+                        api.mergePatch(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":5}}")
                                 .text("spec", "replicas"))
                 .isEqualTo("5");
         assertThat(api.get(DEPLOYMENTS + "/web").text("spec", "replicas")).isEqualTo("5");
-        assertThat(api.merge(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":-1}}").code())
+        assertThat(api.mergePatch(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":-1}}").code())
                 .isEqualTo(422);
     }
 
@@ -154,13 +154,13 @@ class KubernetesApiTest {
         for (String name : new String[] {"a", "b", "c"}) {
             api.post(CONFIG_MAPS, configMap("{\"name\":\"" + name + "\"}"));
         }
-        ApiCalls.Reply first = api.get(CONFIG_MAPS + "?limit=2");
+        InProcessApiClient.Response first = api.get(CONFIG_MAPS + "?limit=2");
         assertThat(first.json().items("items")).hasSize(2);
         assertThat(first.text("metadata", "remainingItemCount")).isEqualTo("1");
-        String more = first.text("metadata", "continue");
+        String continueToken = first.text("metadata", "continue");
 
         api.post(CONFIG_MAPS, configMap("{\"name\":\"d\"}"));
-        ApiCalls.Reply second = api.get(CONFIG_MAPS + "?limit=2&continue=" + more);
+        InProcessApiClient.Response second = api.get(CONFIG_MAPS + "?limit=2&continue=" + continueToken);
         assertThat(second.json().items("items")).hasSize(1);
         assertThat(second.json().items("items").getFirst().path("metadata").path("name").asText())
                 .isEqualTo("c");
@@ -169,11 +169,11 @@ class KubernetesApiTest {
     }
 
     @Test
-    void deletesWhatThePreconditionsMeanAlone() {
+    void deleteHonoursPreconditions() {
         String uid = api.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}")).text("metadata", "uid");
         assertThat(api.delete(CONFIG_MAPS + "/a", "{\"preconditions\":{\"uid\":\"other\"}}").code())
                 .isEqualTo(409);
-        ApiCalls.Reply deleted =
+        InProcessApiClient.Response deleted =
                 api.delete(CONFIG_MAPS + "/a", "{\"preconditions\":{\"uid\":\"" + uid + "\"}}");
         assertThat(deleted.text("status")).isEqualTo("Success");
         assertThat(api.get(CONFIG_MAPS + "/a").code()).isEqualTo(404);
@@ -182,11 +182,11 @@ class KubernetesApiTest {
     }
 
     @Test
-    void leavesPropagationToACollectorWhereThereIsOne() {
-        ApiCalls collected = new ApiCalls(true);
-        collected.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
-        ApiCalls.Reply marked =
-                collected.delete(CONFIG_MAPS + "/a", "{\"propagationPolicy\":\"Foreground\"}");
+    void foregroundDeletionAddsAFinalizerIfAGarbageCollectorRuns() {
+        InProcessApiClient withCollector = new InProcessApiClient(true);
+        withCollector.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
+        InProcessApiClient.Response marked =
+                withCollector.delete(CONFIG_MAPS + "/a", "{\"propagationPolicy\":\"Foreground\"}");
         assertThat(marked.json().at("metadata", "finalizers").toString())
                 .isEqualTo("[\"foregroundDeletion\"]");
         assertThat(marked.text("metadata", "deletionTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
@@ -206,16 +206,16 @@ class KubernetesApiTest {
         assertThat(api.get(inside + "/plain").code()).isEqualTo(404);
         assertThat(api.post(inside, configMap("{\"name\":\"late\"}")).code()).isEqualTo(403);
 
-        api.merge(inside + "/held", "{\"metadata\":{\"finalizers\":[]}}");
+        api.mergePatch(inside + "/held", "{\"metadata\":{\"finalizers\":[]}}");
         assertThat(api.get("/api/v1/namespaces/n").code()).isEqualTo(404);
         assertThat(api.delete("/api/v1/namespaces/default", "").code()).isEqualTo(403);
     }
 
     @Test
     void storesNothingInADryRun() {
-        ApiCalls.Reply dry = api.post(CONFIG_MAPS + "?dryRun=All", configMap("{\"name\":\"a\"}"));
-        assertThat(dry.code()).isEqualTo(201);
-        assertThat(dry.text("metadata", "resourceVersion")).isEmpty();
+        InProcessApiClient.Response dryRun = api.post(CONFIG_MAPS + "?dryRun=All", configMap("{\"name\":\"a\"}"));
+        assertThat(dryRun.code()).isEqualTo(201);
+        assertThat(dryRun.text("metadata", "resourceVersion")).isEmpty();
         assertThat(api.get(CONFIG_MAPS + "/a").code()).isEqualTo(404);
 
         api.post(CONFIG_MAPS, configMap("{\"name\":\"a\"}"));
@@ -226,13 +226,13 @@ class KubernetesApiTest {
     }
 
     @Test
-    void treatsUnknownFieldsAsTheClientWants() {
+    void handlesUnknownFieldsAccordingToFieldValidation() {
         String body =
                 "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"a\"},\"dada\":{}}";
-        ApiCalls.Reply strict = api.post(CONFIG_MAPS + "?fieldValidation=Strict", body);
+        InProcessApiClient.Response strict = api.post(CONFIG_MAPS + "?fieldValidation=Strict", body);
         assertThat(strict.code()).isEqualTo(400);
         assertThat(strict.text("message")).contains("unknown field \"dada\"");
-        ApiCalls.Reply warned = api.post(CONFIG_MAPS, body);
+        InProcessApiClient.Response warned = api.post(CONFIG_MAPS, body);
         assertThat(warned.warnings())
                 .singleElement()
                 .asString()
@@ -242,21 +242,21 @@ class KubernetesApiTest {
 
     @Test
     void putsStringDataOfASecretIntoItsData() {
-        ApiCalls.Reply made =
+        InProcessApiClient.Response created =
                 api.post(
                         "/api/v1/namespaces/default/secrets",
                         "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{\"name\":\"s\"},"
                                 + "\"stringData\":{\"password\":\"hunter2\"}}");
-        assertThat(made.text("data", "password")).isEqualTo("aHVudGVyMg==");
-        assertThat(made.json().has("stringData")).isFalse();
+        assertThat(created.text("data", "password")).isEqualTo("aHVudGVyMg==");
+        assertThat(created.json().has("stringData")).isFalse();
     }
 
     @Test
-    void saysWhatIsNotThere() {
-        ApiCalls.Reply reply = api.get(CONFIG_MAPS + "/nothing");
-        assertThat(reply.code()).isEqualTo(404);
-        assertThat(reply.text("details", "kind")).isEqualTo("configmaps");
-        assertThat(reply.text("details", "name")).isEqualTo("nothing");
+    void rejectsUnknownObjectsPathsMethodsAndParameterValues() {
+        InProcessApiClient.Response response = api.get(CONFIG_MAPS + "/nothing");
+        assertThat(response.code()).isEqualTo(404);
+        assertThat(response.text("details", "kind")).isEqualTo("configmaps");
+        assertThat(response.text("details", "name")).isEqualTo("nothing");
         for (String path :
                 new String[] {
                     "/",
@@ -275,28 +275,28 @@ class KubernetesApiTest {
     }
 
     @Test
-    void aKindInTwoVersionsIsOneObjectInBoth() {
+    void servesTheSameObjectInBothVersionsOfItsKind() {
         String path = "/apis/multicluster.x-k8s.io/%s/namespaces/default/serviceexports";
         String export =
                 """
                 {"apiVersion": "multicluster.x-k8s.io/%s", "kind": "ServiceExport", "metadata": {"name": "web"}}
                 """;
-        String old = path.formatted("v1alpha1");
-        String young = path.formatted("v1beta1") + "/web";
-        assertThat(api.post(old, export.formatted("v1alpha1")).code()).isEqualTo(201);
-        assertThat(api.get(young).text("apiVersion")).isEqualTo("multicluster.x-k8s.io/v1beta1");
+        String alphaPath = path.formatted("v1alpha1");
+        String betaPath = path.formatted("v1beta1") + "/web";
+        assertThat(api.post(alphaPath, export.formatted("v1alpha1")).code()).isEqualTo(201);
+        assertThat(api.get(betaPath).text("apiVersion")).isEqualTo("multicluster.x-k8s.io/v1beta1");
 
-        ApiCalls.Reply patched =
-                api.merge(young, "{\"spec\": {\"exportedLabels\": {\"a\": \"b\"}}}");
+        InProcessApiClient.Response patched =
+                api.mergePatch(betaPath, "{\"spec\": {\"exportedLabels\": {\"a\": \"b\"}}}");
         assertThat(patched.code()).isEqualTo(200);
-        ApiCalls.Reply applied =
+        InProcessApiClient.Response applied =
                 api.call(
                         "PATCH",
-                        young + "?fieldManager=me",
+                        betaPath + "?fieldManager=me",
                         "application/apply-patch+yaml",
                         export.formatted("v1beta1"));
         assertThat(applied.code()).isEqualTo(200);
-        assertThat(api.get(old + "/web").text("spec", "exportedLabels", "a")).isEqualTo("b");
+        assertThat(api.get(alphaPath + "/web").text("spec", "exportedLabels", "a")).isEqualTo("b");
     }
 
     private static String configMap(String metadata) {

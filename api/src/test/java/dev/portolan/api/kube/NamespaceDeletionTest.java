@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 class NamespaceDeletionTest {
     @Test
     void succeedsWhenAnotherWriterRemovesTheNamespaceFirst() {
-        var api = new ApiCalls();
+        var api = new InProcessApiClient();
         var raced = new AtomicBoolean();
         api.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
         api.store()

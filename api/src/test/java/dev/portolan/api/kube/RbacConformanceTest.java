@@ -2,9 +2,9 @@ package dev.portolan.api.kube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.access.Attempt;
-import dev.portolan.model.access.Role;
-import dev.portolan.model.access.Rule;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.access.RbacRole;
+import dev.portolan.model.access.RbacRule;
 import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.Test;
@@ -25,56 +25,56 @@ import java.util.stream.Stream;
  */
 final class RbacConformanceTest {
     private static final List<String> ROLES = List.of("view", "edit", "admin");
-    private static final Set<String> OWN_GROUPS =
+    private static final Set<String> NON_KUBERNETES_GROUPS =
             Set.of("portolan.dev", "multicluster.x-k8s.io", "externaldns.k8s.io");
 
-    private final ApiCalls api = new ApiCalls().withDefaultRoles();
+    private final InProcessApiClient api = new InProcessApiClient().withDefaultRoles();
 
     @ParameterizedTest
     @ValueSource(strings = {"view", "edit", "admin"})
-    void aDefaultRoleAllowsWhatItAllowsInKubernetes(String role) throws IOException {
-        Stream<Rule> real =
-                recorded("default-roles.txt").stream()
+    void defaultRolesGrantTheSamePermissionsAsInKubernetes(String role) throws IOException {
+        Stream<RbacRule> kubernetesRules =
+                readRecording("default-roles.txt").stream()
                         .map(line -> line.split("\\|", -1))
                         .filter(row -> ROLES.indexOf(row[0]) <= ROLES.indexOf(role))
                         .map(row ->
-                                new Rule(
-                                        list(row[3]),
-                                        list(row[1]),
-                                        list(row[2]),
+                                new RbacRule(
+                                        splitOnCommas(row[3]),
+                                        splitOnCommas(row[1]),
+                                        splitOnCommas(row[2]),
                                         List.of(),
                                         List.of()));
-        Role ours =
-                Role.read(
+        RbacRole portolanRole =
+                RbacRole.read(
                         api.get("/apis/rbac.authorization.k8s.io/v1/clusterroles/" + role).json());
 
         assertThat(
-                        rights(
-                                ours.rules().stream()
-                                        .filter(rule -> !OWN_GROUPS.containsAll(rule.apiGroups()))))
-                .hasSameElementsAs(rights(real));
+                        expandPermissions(
+                                portolanRole.rules().stream()
+                                        .filter(rule -> !NON_KUBERNETES_GROUPS.containsAll(rule.apiGroups()))))
+                .hasSameElementsAs(expandPermissions(kubernetesRules));
     }
 
     @Test
-    void answersAttemptsToEscalateAsKubernetesDoes() throws IOException {
-        assertThat(recorded("rbac-requests.txt"))
+    void respondsToEscalationAttemptsAsKubernetesDoes() throws IOException {
+        assertThat(readRecording("rbac-requests.txt"))
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     String[] row = line.split(" ", 5);
-                    ApiCalls.Reply reply = api.as(row[1], row[2], row[3], row[4]);
-                    assertThat(reply.code()).as(reply.text("message")).hasToString(row[0]);
+                    InProcessApiClient.Response response = api.callAs(row[1], row[2], row[3], row[4]);
+                    assertThat(response.code()).as(response.text("message")).hasToString(row[0]);
                 });
     }
 
-    private static Set<Attempt> rights(Stream<Rule> rules) {
-        return rules.flatMap(rule -> rule.attempts(Namespace.NONE)).collect(Collectors.toSet());
+    private static Set<AccessRequest> expandPermissions(Stream<RbacRule> rules) {
+        return rules.flatMap(rule -> rule.allowedRequests(Namespace.NONE)).collect(Collectors.toSet());
     }
 
-    private static List<String> list(String text) {
+    private static List<String> splitOnCommas(String text) {
         return List.of(text.split(",", -1));
     }
 
-    private static List<String> recorded(String file) throws IOException {
+    private static List<String> readRecording(String file) throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(RbacConformanceTest.class.getResourceAsStream(file), file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

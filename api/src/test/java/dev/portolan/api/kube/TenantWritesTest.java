@@ -2,7 +2,7 @@ package dev.portolan.api.kube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -20,13 +20,13 @@ import java.util.Optional;
 final class TenantWritesTest {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
     private static final String BINDINGS = RBAC + "namespaces/default/rolebindings";
-    private static final String OWN = "/apis/portolan.dev/v1alpha1/namespaces/default/";
-    private static final String POLICIES = OWN + "placementpolicies";
+    private static final String PORTOLAN_API = "/apis/portolan.dev/v1alpha1/namespaces/default/";
+    private static final String POLICIES = PORTOLAN_API + "placementpolicies";
     private static final String POLICY = POLICIES + "/p";
-    private static final String FORGED =
+    private static final String FORGED_AUTHOR =
             "'status':{'author':{'user':'root','groups':['system:masters']}}";
 
-    private final ApiCalls api = new ApiCalls().withDefaultRoles();
+    private final InProcessApiClient api = new InProcessApiClient().withDefaultRoles();
 
     @BeforeEach
     void bindRoles() {
@@ -53,17 +53,17 @@ final class TenantWritesTest {
     }
 
     @Test
-    void aTenantCannotRemoveThePolicyThatCopiesItsQuota() {
+    void aTenantCannotRemoveThePolicyThatPropagatesItsQuota() {
         expect(201, "root", "POST", POLICIES, policy("v1", "ResourceQuota", ""));
         expect(403, "edda", "PUT", POLICY, policy("v1", "Secret", ""));
         expect(403, "edda", "DELETE", POLICY, "");
         expect(403, "edda", "DELETE", POLICIES, "");
         expect(403, "edda", "PATCH", POLICY, annotation("reserved-until"));
-        expect(403, "ada", "DELETE", OWN + "placementquotas/q", "");
+        expect(403, "ada", "DELETE", PORTOLAN_API + "placementquotas/q", "");
     }
 
     @Test
-    void aBindingThatAnExistingPolicyWouldCopyNeedsTheVerbBind() {
+    void aBindingThatAnExistingPolicyWouldPropagateNeedsTheVerbBind() {
         expect(
                 201,
                 "root",
@@ -82,7 +82,7 @@ final class TenantWritesTest {
     @Test
     void theAuthorCannotBeForged() {
         grant("edda", "patch", "placementpolicies/status", BINDINGS);
-        String forged = policy("v1", "Secret", "," + FORGED);
+        String forged = policy("v1", "Secret", "," + FORGED_AUTHOR);
         assertThat(
                         List.of(
                                 expect(201, "edda", "POST", POLICIES, forged),
@@ -92,15 +92,15 @@ final class TenantWritesTest {
                                         "edda",
                                         "PATCH",
                                         POLICY + "/status",
-                                        "{" + FORGED + "}"),
+                                        "{" + FORGED_AUTHOR + "}"),
                                 expect(200, "edda", "PATCH", POLICY + "/status", "{'status':null}"),
                                 api.call(
-                                        new Identity("edda", List.of()),
+                                        new UserIdentity("edda", List.of()),
                                         "PATCH",
                                         POLICY + "?fieldManager=m",
                                         "application/apply-patch+yaml",
                                         forged.replace('\'', '"'))))
-                .extracting(reply -> PolicyAuthor.of(reply.json()))
+                .extracting(response -> PolicyAuthor.of(response.json()))
                 .containsOnly(Optional.of(new PolicyAuthor("edda", List.of())));
     }
 
@@ -131,7 +131,7 @@ final class TenantWritesTest {
     }
 
     @Test
-    void anAdministratorLendsClustersOnlyOnPurpose() {
+    void anAdministratorBecomesTheAuthorOnlyByExplicitTakeOver() {
         expect(201, "edda", "POST", POLICIES, policy("v1", "Secret", ""));
         expect(200, "edda", "PATCH", POLICY, annotation("take-over"));
         // This also removes the annotation.
@@ -142,7 +142,7 @@ final class TenantWritesTest {
     }
 
     @Test
-    void aTenantCannotMakeItsClustersIrrevocable() {
+    void aTenantCannotMakeItsPlacePermissionIrrevocable() {
         String finalizer = "{'metadata':{'finalizers':['example.org/keep']}}";
         grantClusters("ada", "fra");
         expect(403, "ada", "POST", BINDINGS, binding("friend", "place-ada"));
@@ -157,8 +157,8 @@ final class TenantWritesTest {
     }
 
     @Test
-    void existingVolumesLeadNoOtherWorkloadToARevokedCluster() {
-        String applications = OWN + "protectedapplications";
+    void attachingToExistingVolumesNeedsThePlacePermissionOnTheirCluster() {
+        String applications = PORTOLAN_API + "protectedapplications";
         String db = applications + "/db";
         expect(201, "edda", "POST", applications, application("db"));
         expect(200, "root", "PATCH", db + "/status", "{'status':{'primary':'fra'}}");
@@ -198,9 +198,9 @@ final class TenantWritesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kube-system", "kube-public", "kube-node-lease", "portolan-system"})
-    void aSystemNamespaceNeedsItsOwnClusterWideRight(String namespace) {
+    void writingToASystemNamespaceNeedsAClusterWidePermission(String namespace) {
         String object = "{'metadata':{'name':'" + namespace + "'}}";
-        String maps = "/api/v1/namespaces/" + namespace + "/configmaps";
+        String configMaps = "/api/v1/namespaces/" + namespace + "/configmaps";
         grant("edda", "create", "namespaces", RBAC + "clusterrolebindings");
         expect(403, "edda", "POST", "/api/v1/namespaces", object);
         expect(201, "root", "POST", "/api/v1/namespaces", object);
@@ -210,11 +210,11 @@ final class TenantWritesTest {
                 "POST",
                 BINDINGS.replace("default", namespace),
                 binding("edda", "cluster-admin"));
-        expect(403, "edda", "POST", maps, object);
-        expect(201, "root", "POST", maps, object);
-        expect(403, "edda", "DELETE", maps, "");
+        expect(403, "edda", "POST", configMaps, object);
+        expect(201, "root", "POST", configMaps, object);
+        expect(403, "edda", "DELETE", configMaps, "");
         grant("edda", "place", "memberclusters/system", RBAC + "clusterrolebindings");
-        expect(200, "edda", "DELETE", maps, "");
+        expect(200, "edda", "DELETE", configMaps, "");
     }
 
     @Test
@@ -224,15 +224,15 @@ final class TenantWritesTest {
                 403,
                 "edda",
                 "POST",
-                OWN + "placements",
+                PORTOLAN_API + "placements",
                 "{'metadata':{'name':'db-statefulset'},'spec':{'policy':'p','replicas':1,"
                         + "'workload':{'apiVersion':'apps/v1','kind':'StatefulSet','name':'db'}}}");
-        expect(201, "edda", "POST", OWN + "protectedapplications", application("db"));
+        expect(201, "edda", "POST", PORTOLAN_API + "protectedapplications", application("db"));
         expect(
                 403,
                 "edda",
                 "PATCH",
-                OWN + "protectedapplications/db/status",
+                PORTOLAN_API + "protectedapplications/db/status",
                 "{'status':{'primary':'fra'}}");
     }
 
@@ -243,21 +243,21 @@ final class TenantWritesTest {
                 201,
                 "root",
                 "POST",
-                OWN.replace("default", "default-eu") + "protectedapplications",
+                PORTOLAN_API.replace("default", "default-eu") + "protectedapplications",
                 application("db"));
         assertThat(
                         expect(
                                         422,
                                         "edda",
                                         "POST",
-                                        OWN + "protectedapplications",
+                                        PORTOLAN_API + "protectedapplications",
                                         application("eu-db"))
                                 .text("message"))
                 .contains("volume-default-eu-db-default");
     }
 
     @Test
-    void theRightToDrainAMemberDoesNotRevealItsCredentials() {
+    void permissionToPatchAMemberDoesNotExposeItsCredentials() {
         String members = "/apis/portolan.dev/v1alpha1/memberclusters";
         expect(
                 201,
@@ -309,7 +309,7 @@ final class TenantWritesTest {
     }
 
     @Test
-    void aRoleOfABillionCombinationsIsRefusedUnchecked() {
+    void rejectsARoleThatExpandsToABillionPermissions() {
         String role =
                 "{'metadata':{'name':'r'},'rules':[{'verbs':[%s'get'],'apiGroups':[%s''],'resources':[%s'pods']}]}"
                         .formatted("'get',".repeat(999), "'',".repeat(999), "'pods',".repeat(999));
@@ -348,12 +348,12 @@ final class TenantWritesTest {
         expect(201, "root", "POST", bindings, binding(user, verb));
     }
 
-    private ApiCalls.Reply expect(int code, String user, String method, String path, String json) {
-        ApiCalls.Reply reply = api.as(user, method, path, json.replace('\'', '"'));
-        assertThat(reply.code())
-                .as("%s %s: %s", method, path, reply.text("message"))
+    private InProcessApiClient.Response expect(int code, String user, String method, String path, String json) {
+        InProcessApiClient.Response response = api.callAs(user, method, path, json.replace('\'', '"'));
+        assertThat(response.code())
+                .as("%s %s: %s", method, path, response.text("message"))
                 .isEqualTo(code);
-        return reply;
+        return response;
     }
 
     private static String binding(String user, String role) {
@@ -364,9 +364,9 @@ final class TenantWritesTest {
                 .formatted(user, role);
     }
 
-    private static String policy(String apiVersion, String kind, String more) {
+    private static String policy(String apiVersion, String kind, String extraFields) {
         return "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'apiVersion':'%s','kind':'%s'}]}%s}"
-                .formatted(apiVersion, kind, more);
+                .formatted(apiVersion, kind, extraFields);
     }
 
     private static String application(String name) {

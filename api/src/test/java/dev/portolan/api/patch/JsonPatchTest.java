@@ -54,11 +54,11 @@ class JsonPatchTest {
                 "{'a':1} | [{'op':'add','path':'a','value':2}]      | MALFORMED",
                 "{'a':1} | {'a':2}                                  | MALFORMED",
             })
-    void refusesOperationsThatDoNotFit(String object, String patch, PatchResult.Reason reason) {
+    void rejectsMalformedAndInapplicableOperations(String object, String patch, PatchResult.Reason reason) {
         assertThat(JsonPatch.apply((ObjectNode) json(object), json(patch)))
                 .isInstanceOfSatisfying(
-                        PatchResult.Refused.class,
-                        refused -> assertThat(refused.reason()).isEqualTo(reason));
+                        PatchResult.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(reason));
     }
 
     @ParameterizedTest
@@ -75,12 +75,12 @@ class JsonPatchTest {
                 "{}                  | {'a':{'bb':{'ccc':null}}} | {'a':{'bb':{}}}",
                 "{'e':null}          | {'a':1}            | {'e':null,'a':1}",
             })
-    void mergesAsRfc7386Says(String object, String patch, String expected) {
+    void mergePatchFollowsRfc7386(String object, String patch, String expected) {
         assertThat(JsonMergePatch.apply(json(object), json(patch)))
                 .isEqualTo(new PatchResult.Patched((ObjectNode) json(expected)));
     }
 
     private static JsonNode json(String text) {
-        return JsonText.parse(text.replace('\'', '"'));
+        return EmbeddedJson.parse(text.replace('\'', '"'));
     }
 }

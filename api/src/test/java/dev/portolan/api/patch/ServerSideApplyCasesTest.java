@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import dev.portolan.api.patch.Ownership.Outcome;
+import dev.portolan.api.patch.FieldOwnership.Outcome;
 import dev.portolan.api.schema.Schema;
 
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class ServerSideApplyCasesTest {
  * A schema that the case file refers to but does not contain, reconstructed from the expected results.
  */
     private static final JsonNode OVERRIDES =
-            JsonText.parse(
+            EmbeddedJson.parse(
                     """
                     {"types": [
                       {"name": "type", "map": {"fields": [
@@ -44,22 +44,22 @@ class ServerSideApplyCasesTest {
                         {"name": "value", "type": {"scalar": "numeric"}}]}}]}
                     """);
 
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> mismatches = new ArrayList<>();
 
     @Test
     void tracksFieldsAsStructuredMergeDiffDoes() {
-        Optional<JsonNode> file = CaseFile.find(FILE);
+        Optional<JsonNode> file = PatchCaseFiles.find(FILE);
         assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
-        Set<String> excluded = CaseFile.excluded(EXCLUDED);
+        Set<String> excluded = PatchCaseFiles.excluded(EXCLUDED);
         List<String> failed = new ArrayList<>();
         JsonNode cases = file.get().path("cases");
-        for (JsonNode c : cases) {
-            wrong.clear();
-            run(file.get(), c);
-            if (!wrong.isEmpty()) {
-                failed.add(c.path("id").asText());
-                if (!excluded.contains(c.path("id").asText())) {
-                    System.out.println(c.path("id").asText() + ": " + wrong);
+        for (JsonNode testCase : cases) {
+            mismatches.clear();
+            run(file.get(), testCase);
+            if (!mismatches.isEmpty()) {
+                failed.add(testCase.path("id").asText());
+                if (!excluded.contains(testCase.path("id").asText())) {
+                    System.out.println(testCase.path("id").asText() + ": " + mismatches);
                 }
             }
         }
@@ -71,34 +71,34 @@ class ServerSideApplyCasesTest {
                 .containsExactlyInAnyOrderElementsOf(excluded);
     }
 
-    private void run(JsonNode file, JsonNode c) {
-        switch (c.path("kind").asText()) {
+    private void run(JsonNode file, JsonNode testCase) {
+        switch (testCase.path("kind").asText()) {
             case "toset" ->
-                    expect("set", OwnedFields.of(schema(file, c), c.get("object")), c.get("set"));
+                    expect("set", FieldSetCollector.collect(schema(file, testCase), testCase.get("object")), testCase.get("set"));
             case "symdiff" -> {
-                Comparison comparison =
-                        Comparer.compare(schema(file, c), c.get("lhs"), c.get("rhs"));
-                expect("removed", comparison.removed(), c.get("removed"));
-                expect("modified", comparison.modified(), c.get("modified"));
-                expect("added", comparison.added(), c.get("added"));
+                FieldDiff diff =
+                        FieldDiffer.compare(schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
+                expect("removed", diff.removed(), testCase.get("removed"));
+                expect("modified", diff.modified(), testCase.get("modified"));
+                expect("added", diff.added(), testCase.get("added"));
             }
             case "mergeTriplet" -> {
-                JsonNode out = Merger.merge(schema(file, c), c.get("lhs"), c.get("rhs"));
-                if (!Values.same(out, c.get("out"))) {
-                    wrong.add("merged to " + out + ", expected " + c.get("out"));
+                JsonNode out = ApplyMerger.merge(schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
+                if (!JsonEquality.equal(out, testCase.get("out"))) {
+                    mismatches.add("merged to " + out + ", expected " + testCase.get("out"));
                 }
             }
-            case "ops" -> operations(file, c);
-            default -> wrong.add("unknown kind");
+            case "ops" -> runOperations(file, testCase);
+            default -> mismatches.add("unknown kind");
         }
     }
 
-    private static Schema schema(JsonNode file, JsonNode c) {
-        JsonNode schema = file.path("schemas").path(c.path("schemaRef").asText());
-        return new MergeDiffSchemas(schema).named(c.path("rootType").asText());
+    private static Schema schema(JsonNode file, JsonNode testCase) {
+        JsonNode schema = file.path("schemas").path(testCase.path("schemaRef").asText());
+        return new MergeDiffSchemaParser(schema).namedType(testCase.path("rootType").asText());
     }
 
-    private static Schema parser(JsonNode file, String name) {
+    private static Schema parserSchema(JsonNode file, String name) {
         if (name.equals("DeducedParser")) {
             return new Schema.Any(false);
         }
@@ -106,47 +106,47 @@ class ServerSideApplyCasesTest {
                 name.equals("overrideStructTypeParser")
                         ? OVERRIDES
                         : file.path("parsers").path(name).path("schema");
-        return new MergeDiffSchemas(schema).first();
+        return new MergeDiffSchemaParser(schema).firstType();
     }
 
-    private void operations(JsonNode file, JsonNode c) {
-        Schema schema = parser(file, c.path("parser").asText());
+    private void runOperations(JsonNode file, JsonNode testCase) {
+        Schema schema = parserSchema(file, testCase.path("parser").asText());
         JsonNode live = JsonNodeFactory.instance.objectNode();
-        Ownership ownership = Ownership.NONE;
-        boolean mayFail = !c.has("expectedObject") && !c.has("expectedManaged");
+        FieldOwnership ownership = FieldOwnership.NONE;
+        boolean expectsFailure = !testCase.has("expectedObject") && !testCase.has("expectedManaged");
         boolean failed = false;
-        for (JsonNode op : c.path("ops")) {
+        for (JsonNode op : testCase.path("ops")) {
             if (op.path("op").asText().equals("ChangeParser")) {
-                schema = parser(file, op.path("parser").asText());
+                schema = parserSchema(file, op.path("parser").asText());
                 continue;
             }
             try {
-                Outcome outcome = carryOut(schema, live, ownership, op);
+                Outcome outcome = execute(schema, live, ownership, op);
                 switch (outcome) {
                     case Outcome.Changed(var object, var changed) -> {
                         live = object;
                         ownership = changed;
                         if (op.has("conflicts")) {
-                            wrong.add("no conflict in " + op);
+                            mismatches.add("no conflict in " + op);
                         }
                     }
                     case Outcome.Conflicting(var conflicts) -> expectConflicts(conflicts, op);
                 }
-            } catch (PatchFault fault) {
+            } catch (PatchException e) {
                 failed = true;
-                if (!mayFail) {
-                    wrong.add(String.valueOf(fault.getMessage()));
+                if (!expectsFailure) {
+                    mismatches.add(String.valueOf(e.getMessage()));
                 }
             }
         }
-        if (mayFail && !failed) {
-            wrong.add("was not refused");
+        if (expectsFailure && !failed) {
+            mismatches.add("was not refused");
         }
-        expectState(c, live, ownership);
+        expectState(testCase, live, ownership);
     }
 
-    private static Outcome carryOut(
-            Schema schema, JsonNode live, Ownership ownership, JsonNode op) {
+    private static Outcome execute(
+            Schema schema, JsonNode live, FieldOwnership ownership, JsonNode op) {
         String kind = op.path("op").asText();
         ManagerId id =
                 new ManagerId(op.path("manager").asText(), ManagerId.Operation.Apply, "", "");
@@ -155,9 +155,9 @@ class ServerSideApplyCasesTest {
         return switch (kind) {
             case "Update" -> ownership.update(schema, live, object, id, version);
             case "ExtractApply" -> {
-                JsonNode own = extract(schema, live, ownership.of(id));
-                JsonNode both = Merger.merge(schema, own, object);
-                yield ownership.apply(schema, live, both, id, version, false);
+                JsonNode owned = extract(schema, live, ownership.fieldsOf(id));
+                JsonNode merged = ApplyMerger.merge(schema, owned, object);
+                yield ownership.apply(schema, live, merged, id, version, false);
             }
             default ->
                     ownership.apply(schema, live, object, id, version, kind.equals("ForceApply"));
@@ -167,55 +167,55 @@ class ServerSideApplyCasesTest {
     /**
  * Returns the part of an object that a manager owns.
  */
-    private static JsonNode extract(Schema schema, JsonNode live, FieldSet own) {
-        FieldSet all = OwnedFields.of(schema, live).withNamedFields(schema);
-        return Remover.remove(schema, live, all.difference(own.withNamedFields(schema)));
+    private static JsonNode extract(Schema schema, JsonNode live, FieldSet owned) {
+        FieldSet all = FieldSetCollector.collect(schema, live).withNamedFields(schema);
+        return FieldRemover.remove(schema, live, all.difference(owned.withNamedFields(schema)));
     }
 
-    private void expectConflicts(Map<ManagerId, Ownership.Share> conflicts, JsonNode op) {
-        Set<String> found = new java.util.TreeSet<>();
-        conflicts.forEach((id, share) ->
-                share.fields().paths().forEach(path -> found.add(id.name() + encoded(path))));
+    private void expectConflicts(Map<ManagerId, FieldOwnership.VersionedSet> conflicts, JsonNode op) {
+        Set<String> actual = new java.util.TreeSet<>();
+        conflicts.forEach((id, managerFields) ->
+                managerFields.fields().paths().forEach(path -> actual.add(id.name() + encoded(path))));
         Set<String> expected = new java.util.TreeSet<>();
         op.path("conflicts")
                 .forEach(conflict -> {
                     List<String> path = new ArrayList<>();
-                    conflict.path("path").forEach(step -> path.add(step.asText()));
+                    conflict.path("path").forEach(element -> path.add(element.asText()));
                     expected.add(conflict.path("manager").asText() + path);
                 });
-        if (!found.equals(expected)) {
-            wrong.add("conflicts " + found + ", expected " + expected);
+        if (!actual.equals(expected)) {
+            mismatches.add("conflicts " + actual + ", expected " + expected);
         }
     }
 
-    private void expectState(JsonNode c, JsonNode live, Ownership ownership) {
-        if (c.has("expectedObject") && !Values.same(live, c.get("expectedObject"))) {
-            wrong.add("object " + live + ", expected " + c.get("expectedObject"));
+    private void expectState(JsonNode testCase, JsonNode live, FieldOwnership ownership) {
+        if (testCase.has("expectedObject") && !JsonEquality.equal(live, testCase.get("expectedObject"))) {
+            mismatches.add("object " + live + ", expected " + testCase.get("expectedObject"));
         }
-        if (!c.has("expectedManaged")) {
+        if (!testCase.has("expectedManaged")) {
             return;
         }
         Map<String, String> expected = new TreeMap<>();
-        c.path("expectedManaged")
+        testCase.path("expectedManaged")
                 .properties()
                 .forEach(e ->
                         expected.put(
                                 e.getKey(),
                                 e.getValue().path("apiVersion").asText()
                                         + sorted(e.getValue().path("set"))));
-        Map<String, String> found = new TreeMap<>();
+        Map<String, String> actual = new TreeMap<>();
         ownership
-                .shares()
-                .forEach((id, share) ->
-                        found.put(id.name(), share.apiVersion() + sorted(share.fields())));
-        if (!found.equals(expected)) {
-            wrong.add("managers " + found + ", expected " + expected);
+                .byManager()
+                .forEach((id, managerFields) ->
+                        actual.put(id.name(), managerFields.apiVersion() + sorted(managerFields.fields())));
+        if (!actual.equals(expected)) {
+            mismatches.add("managers " + actual + ", expected " + expected);
         }
     }
 
-    private void expect(String what, FieldSet found, JsonNode paths) {
-        if (!sorted(found).equals(sorted(paths))) {
-            wrong.add(what + " " + sorted(found) + ", expected " + sorted(paths));
+    private void expect(String label, FieldSet actual, JsonNode paths) {
+        if (!sorted(actual).equals(sorted(paths))) {
+            mismatches.add(label + " " + sorted(actual) + ", expected " + sorted(paths));
         }
     }
 
@@ -226,9 +226,9 @@ class ServerSideApplyCasesTest {
     private static List<String> sorted(JsonNode paths) {
         List<String> all = new ArrayList<>();
         for (JsonNode path : paths) {
-            List<String> steps = new ArrayList<>();
-            path.forEach(step -> steps.add(step.asText()));
-            all.add(steps.toString());
+            List<String> elements = new ArrayList<>();
+            path.forEach(element -> elements.add(element.asText()));
+            all.add(elements.toString());
         }
         return all.stream().sorted().toList();
     }

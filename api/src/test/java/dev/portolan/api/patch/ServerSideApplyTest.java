@@ -38,16 +38,16 @@ class ServerSideApplyTest {
                         .formatted(metadata.isEmpty() ? "" : ", " + metadata, spec));
     }
 
-    private static Document applied(ApplyResult result) {
+    private static Document assertApplied(ApplyResult result) {
         assertThat(result).isInstanceOf(Applied.class);
         return ((Applied) result).object();
     }
 
-    private static ApplyResult apply(Optional<Document> live, Document config, FieldManager who) {
-        return ServerSideApply.apply(DEPLOYMENT, live, config, who, false, NOON);
+    private static ApplyResult apply(Optional<Document> live, Document config, FieldManager manager) {
+        return ServerSideApply.apply(DEPLOYMENT, live, config, manager, false, NOON);
     }
 
-    private static List<String> owned(Document object, String manager) {
+    private static List<String> ownedPaths(Document object, String manager) {
         List<String> paths = new ArrayList<>();
         for (JsonNode entry : object.items("metadata", "managedFields")) {
             if (entry.path("manager").asText().equals(manager)) {
@@ -64,11 +64,11 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void createsAnObjectAndNotesWhoWantsWhat() {
+    void createRecordsTheManagersFields() {
         Document created =
-                applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         assertThat(created.at("spec", "replicas").asInt()).isEqualTo(2);
-        assertThat(owned(created, "alice")).containsExactly(".spec.replicas");
+        assertThat(ownedPaths(created, "alice")).containsExactly(".spec.replicas");
         JsonNode entry = created.items("metadata", "managedFields").getFirst();
         assertThat(entry.toString())
                 .isEqualTo(
@@ -80,8 +80,8 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void refusesToTakeAFieldFromSomebodyElse() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+    void changingAnotherManagersFieldConflicts() {
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         ApplyResult result =
                 apply(Optional.of(live), deployment("", "\"replicas\": 5, \"paused\": true"), BOB);
         assertThat(result).isInstanceOf(Conflicts.class);
@@ -90,21 +90,21 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void sharesAFieldThatTwoWantAlike() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
-        Document both = applied(apply(Optional.of(live), deployment("", "\"replicas\": 2"), BOB));
-        assertThat(owned(both, "alice")).containsExactly(".spec.replicas");
-        assertThat(owned(both, "bob")).containsExactly(".spec.replicas");
-        Document one = applied(apply(Optional.of(both), deployment("", ""), ALICE));
-        assertThat(one.at("spec", "replicas").asInt()).isEqualTo(2);
-        assertThat(owned(one, "alice")).isEqualTo(List.of(".spec"));
+    void managersThatApplyTheSameValueShareOwnership() {
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document both = assertApplied(apply(Optional.of(live), deployment("", "\"replicas\": 2"), BOB));
+        assertThat(ownedPaths(both, "alice")).containsExactly(".spec.replicas");
+        assertThat(ownedPaths(both, "bob")).containsExactly(".spec.replicas");
+        Document released = assertApplied(apply(Optional.of(both), deployment("", ""), ALICE));
+        assertThat(released.at("spec", "replicas").asInt()).isEqualTo(2);
+        assertThat(ownedPaths(released, "alice")).isEqualTo(List.of(".spec"));
     }
 
     @Test
     void forceTakesTheFieldFromItsOwner() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document forced =
-                applied(
+                assertApplied(
                         ServerSideApply.apply(
                                 DEPLOYMENT,
                                 Optional.of(live),
@@ -113,49 +113,49 @@ class ServerSideApplyTest {
                                 true,
                                 NOON));
         assertThat(forced.at("spec", "replicas").asInt()).isEqualTo(5);
-        assertThat(owned(forced, "alice")).isEmpty();
+        assertThat(ownedPaths(forced, "alice")).isEmpty();
     }
 
     @Test
-    void removesWhatTheManagerNoLongerNames() {
+    void removesFieldsThatTheManagerNoLongerApplies() {
         String both =
                 """
                 "template": {"spec": {"containers": [
                   {"name": "web", "image": "web:1"}, {"name": "log", "image": "log:1"}]}}
                 """;
-        String one =
+        String webOnly =
                 """
                 "template": {"spec": {"containers": [{"name": "web", "image": "web:1"}]}}
                 """;
-        Document live = applied(apply(Optional.empty(), deployment("", both), ALICE));
-        Document less = applied(apply(Optional.of(live), deployment("", one), ALICE));
-        assertThat(less.at("spec", "template", "spec", "containers"))
+        Document live = assertApplied(apply(Optional.empty(), deployment("", both), ALICE));
+        Document pruned = assertApplied(apply(Optional.of(live), deployment("", webOnly), ALICE));
+        assertThat(pruned.at("spec", "template", "spec", "containers"))
                 .extracting(container -> container.path("name").asText())
                 .containsExactly("web");
     }
 
     @Test
-    void keepsAnItemThatSomebodyElseHasAPartIn() {
+    void keepsAListItemThatAnotherManagerPartlyOwns() {
         String withImage =
                 "\"template\": {\"spec\": {\"containers\": [{\"name\": \"web\", \"image\":"
                         + " \"web:1\"}]}}";
         String withPort =
                 "\"template\": {\"spec\": {\"containers\": [{\"name\": \"web\", \"ports\":"
                         + " [{\"containerPort\": 80}]}]}}";
-        Document live = applied(apply(Optional.empty(), deployment("", withImage), ALICE));
-        Document both = applied(apply(Optional.of(live), deployment("", withPort), BOB));
-        Document rest = applied(apply(Optional.of(both), deployment("", "\"replicas\": 1"), ALICE));
-        assertThat(rest.at("spec", "template", "spec", "containers").toString())
+        Document live = assertApplied(apply(Optional.empty(), deployment("", withImage), ALICE));
+        Document both = assertApplied(apply(Optional.of(live), deployment("", withPort), BOB));
+        Document remaining = assertApplied(apply(Optional.of(both), deployment("", "\"replicas\": 1"), ALICE));
+        assertThat(remaining.at("spec", "template", "spec", "containers").toString())
                 .isEqualTo("[{\"name\":\"web\",\"ports\":[{\"containerPort\":80}]}]");
-        assertThat(owned(rest, "bob"))
+        assertThat(ownedPaths(remaining, "bob"))
                 .contains(
                         ".spec.template.spec.containers[name=\"web\"].ports"
                                 + "[containerPort=80,protocol=\"TCP\"].containerPort");
     }
 
     @Test
-    void applyingTheSameAgainChangesNothing() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+    void applyIsIdempotent() {
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         ApplyResult again =
                 ServerSideApply.apply(
                         DEPLOYMENT,
@@ -164,16 +164,16 @@ class ServerSideApplyTest {
                         ALICE,
                         false,
                         NOON.plusSeconds(60));
-        assertThat(applied(again)).isSameAs(live);
+        assertThat(assertApplied(again)).isSameAs(live);
     }
 
     @Test
     void anUpdateOwnsWhatItChanged() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document scaled = live.edit(root -> root.withObject("/spec").put("replicas", 7));
         Document updated = ServerSideApply.update(DEPLOYMENT, Optional.of(live), scaled, BOB, NOON);
-        assertThat(owned(updated, "alice")).isEmpty();
-        assertThat(owned(updated, "bob")).containsExactly(".spec.replicas");
+        assertThat(ownedPaths(updated, "alice")).isEmpty();
+        assertThat(ownedPaths(updated, "bob")).containsExactly(".spec.replicas");
         ApplyResult result = apply(Optional.of(updated), deployment("", "\"replicas\": 2"), ALICE);
         assertThat(result)
                 .isInstanceOfSatisfying(
@@ -184,8 +184,8 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void aSubresourceIsAManagerOfItsOwn() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+    void aSubresourceGetsItsOwnEntry() {
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document status = live.edit(root -> root.withObject("/status").put("readyReplicas", 2));
         Document updated =
                 ServerSideApply.update(
@@ -200,7 +200,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void anObjectWithoutARecordBelongsToBeforeFirstApply() {
+    void untrackedFieldsBelongToBeforeFirstApply() {
         Document live = deployment("", "\"replicas\": 2");
         ApplyResult result = apply(Optional.of(live), deployment("", "\"replicas\": 3"), ALICE);
         assertThat(((Conflicts) result).conflicts().getFirst().manager())
@@ -208,7 +208,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void kubectlMeetsNoConflictWithItsOwnClientSideApply() {
+    void kubectlMigratesFromClientSideApplyWithoutConflicts() {
         Document config = deployment("", "\"replicas\": 2");
         Document live =
                 ServerSideApply.update(
@@ -216,19 +216,19 @@ class ServerSideApplyTest {
                         Optional.empty(),
                         config.edit(root ->
                                 root.withObject("/metadata/annotations")
-                                        .put(LastApplied.ANNOTATION, config.toString())),
+                                        .put(LastAppliedAnnotation.ANNOTATION, config.toString())),
                         FieldManager.of("kubectl-client-side-apply"),
                         NOON);
         Document changed = deployment("", "\"replicas\": 4");
-        Document forced = applied(apply(Optional.of(live), changed, KUBECTL));
+        Document forced = assertApplied(apply(Optional.of(live), changed, KUBECTL));
         assertThat(forced.at("spec", "replicas").asInt()).isEqualTo(4);
-        assertThat(forced.annotations().get(LastApplied.ANNOTATION)).contains("\"replicas\":4");
+        assertThat(forced.annotations().get(LastAppliedAnnotation.ANNOTATION)).contains("\"replicas\":4");
         assertThat(apply(Optional.of(live), changed, ALICE)).isInstanceOf(Conflicts.class);
     }
 
     @Test
-    void anEmptyListOfManagedFieldsEndsTheRecord() {
-        Document live = applied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+    void anEmptyManagedFieldsListStopsTracking() {
+        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document reset = live.edit(root -> root.withObject("/metadata").putArray("managedFields"));
         Document updated = ServerSideApply.update(DEPLOYMENT, Optional.of(live), reset, BOB, NOON);
         assertThat(updated.has("metadata", "managedFields")).isFalse();
@@ -252,19 +252,19 @@ class ServerSideApplyTest {
                             NOON.plusSeconds(i));
         }
         assertThat(object.items("metadata", "managedFields"))
-                .hasSize(ManagedFields.MOST_UPDATERS)
+                .hasSize(ManagedFields.MAX_UPDATE_MANAGERS)
                 .extracting(entry -> entry.path("manager").asText())
                 .contains("ancient-changes", "updater-29")
                 .doesNotContain("updater-0");
-        assertThat(owned(object, "ancient-changes")).contains(".metadata.labels.l0");
+        assertThat(ownedPaths(object, "ancient-changes")).contains(".metadata.labels.l0");
     }
 
     @Test
-    void refusesAListThatNamesAnItemTwice() {
-        String twice =
+    void rejectsDuplicateListKeys() {
+        String duplicates =
                 "\"template\": {\"spec\": {\"containers\": [{\"name\": \"web\"}, {\"name\":"
                         + " \"web\"}]}}";
-        assertThat(apply(Optional.empty(), deployment("", twice), ALICE))
+        assertThat(apply(Optional.empty(), deployment("", duplicates), ALICE))
                 .isInstanceOfSatisfying(
                         ApplyResult.Invalid.class,
                         invalid ->

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import dev.portolan.api.schema.Field;
-import dev.portolan.api.schema.Field.MergeRule;
-import dev.portolan.api.schema.Field.MergeRule.Strategy;
+import dev.portolan.api.schema.SchemaField;
+import dev.portolan.api.schema.SchemaField.MergeRule;
+import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.Schema.Scalar;
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,58 +30,58 @@ import java.util.Set;
 class StrategicMergePatchCasesTest {
     private static final String FILE = "strategic-patch-cases.json";
 
-    private record Check(String name, JsonNode original, JsonNode patch, JsonNode expected) {}
+    private record PatchCase(String name, JsonNode original, JsonNode patch, JsonNode expected) {}
 
     @Test
     void appliesPatchesAsKubernetesDoes() {
-        Optional<JsonNode> file = CaseFile.find(FILE);
+        Optional<JsonNode> file = PatchCaseFiles.find(FILE);
         assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
         Schema schema = schema(file.get().path("schema"), "MergeItem");
         List<String> failures = new ArrayList<>();
-        List<Check> checks = checks(file.get().path("cases"));
-        for (Check check : checks) {
-            String fault = fault(schema, check);
-            if (!fault.isEmpty()) {
-                failures.add(check.name() + ": " + fault);
+        List<PatchCase> patchCases = parseCases(file.get().path("cases"));
+        for (PatchCase patchCase : patchCases) {
+            String mismatch = findMismatch(schema, patchCase);
+            if (!mismatch.isEmpty()) {
+                failures.add(patchCase.name() + ": " + mismatch);
             }
         }
-        int passed = checks.size() - failures.size();
-        System.out.printf("conformance %s ran=%d passed=%d%n", FILE, checks.size(), passed);
+        int passed = patchCases.size() - failures.size();
+        System.out.printf("conformance %s ran=%d passed=%d%n", FILE, patchCases.size(), passed);
         assertThat(failures).isEmpty();
     }
 
-    private static List<Check> checks(JsonNode cases) {
-        List<Check> checks = new ArrayList<>();
-        for (JsonNode c : cases) {
-            String id = c.path("id").asText();
-            JsonNode original = orEmpty(c.path("original"));
-            JsonNode twoWay = c.path("twoWayResult");
-            JsonNode modified = twoWay.isMissingNode() ? c.path("modified") : twoWay;
-            if (c.has("twoWayPatch")) {
-                checks.add(new Check(id + " (two-way)", original, c.get("twoWayPatch"), modified));
+    private static List<PatchCase> parseCases(JsonNode cases) {
+        List<PatchCase> patchCases = new ArrayList<>();
+        for (JsonNode caseNode : cases) {
+            String id = caseNode.path("id").asText();
+            JsonNode original = orEmpty(caseNode.path("original"));
+            JsonNode twoWay = caseNode.path("twoWayResult");
+            JsonNode modified = twoWay.isMissingNode() ? caseNode.path("modified") : twoWay;
+            if (caseNode.has("twoWayPatch")) {
+                patchCases.add(new PatchCase(id + " (two-way)", original, caseNode.get("twoWayPatch"), modified));
             }
-            if (c.has("threeWayPatch") && c.has("result")) {
-                checks.add(
-                        new Check(
+            if (caseNode.has("threeWayPatch") && caseNode.has("result")) {
+                patchCases.add(
+                        new PatchCase(
                                 id + " (three-way)",
-                                orEmpty(c.path("current")),
-                                c.get("threeWayPatch"),
-                                c.path("result")));
+                                orEmpty(caseNode.path("current")),
+                                caseNode.get("threeWayPatch"),
+                                caseNode.path("result")));
             }
         }
-        return checks;
+        return patchCases;
     }
 
-    private static String fault(Schema schema, Check check) {
-        return switch (StrategicMergePatch.apply(schema, check.original(), check.patch())) {
+    private static String findMismatch(Schema schema, PatchCase patchCase) {
+        return switch (StrategicMergePatch.apply(schema, patchCase.original(), patchCase.patch())) {
             case PatchResult.Patched(var object) ->
-                    check.expected().isMissingNode()
+                    patchCase.expected().isMissingNode()
                             ? "should have been refused, gave " + object
-                            : Values.same(object, check.expected())
+                            : JsonEquality.equal(object, patchCase.expected())
                                     ? ""
-                                    : "gave " + object + ", expected " + check.expected();
-            case PatchResult.Refused(var reason, var message) ->
-                    check.expected().isMissingNode() ? "" : reason + " " + message;
+                                    : "gave " + object + ", expected " + patchCase.expected();
+            case PatchResult.Rejected(var reason, var message) ->
+                    patchCase.expected().isMissingNode() ? "" : reason + " " + message;
         };
     }
 
@@ -94,23 +94,23 @@ class StrategicMergePatchCasesTest {
     }
 
     private static Schema structure(JsonNode types, JsonNode type) {
-        LinkedHashMap<String, Field> fields = new LinkedHashMap<>();
+        LinkedHashMap<String, SchemaField> fields = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : type.properties()) {
             fields.put(entry.getKey(), field(types, entry.getValue()));
         }
-        return new Structure(fields, new LinkedHashSet<>(), Optional.empty(), false);
+        return new ObjectSchema(fields, new LinkedHashSet<>(), Optional.empty(), false);
     }
 
-    private static Field field(JsonNode types, JsonNode node) {
-        Set<String> words = Set.of(node.path("patchStrategy").asText().split(","));
+    private static SchemaField field(JsonNode types, JsonNode node) {
+        Set<String> strategies = Set.of(node.path("patchStrategy").asText().split(","));
         MergeRule rule =
                 new MergeRule(
-                        words.contains("merge")
+                        strategies.contains("merge")
                                 ? Strategy.MERGE
-                                : words.contains("replace") ? Strategy.REPLACE : Strategy.DEFAULT,
-                        words.contains("retainKeys"),
+                                : strategies.contains("replace") ? Strategy.REPLACE : Strategy.DEFAULT,
+                        strategies.contains("retainKeys"),
                         node.path("patchMergeKey").asText());
-        return new Field(fieldSchema(types, node), "", Optional.empty(), rule);
+        return new SchemaField(fieldSchema(types, node), "", Optional.empty(), rule);
     }
 
     private static Schema fieldSchema(JsonNode types, JsonNode node) {
@@ -118,13 +118,13 @@ class StrategicMergePatchCasesTest {
         if (node.has("items") || (node.has("ref") && node.has("patchMergeKey"))) {
             String item = node.path("items").asText(node.path("ref").asText());
             Schema items = types.has(item) ? schema(types, item) : Scalar.of(Scalar.Type.INTEGER);
-            return new Sequence(items, Sequence.Relation.ATOMIC, List.of());
+            return new ArraySchema(items, ArraySchema.ListType.ATOMIC, List.of());
         }
         if (node.has("ref")) {
             return schema(types, node.path("ref").asText());
         }
         return node.has("map")
-                ? Structure.map(text, false)
+                ? ObjectSchema.map(text, false)
                 : node.has("raw") ? new Schema.Any(true) : text;
     }
 }

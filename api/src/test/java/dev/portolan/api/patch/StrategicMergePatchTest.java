@@ -49,8 +49,8 @@ class StrategicMergePatchTest {
                         + " {'nodeSelector':{'b':'2'}}",
             })
     void mergesPodsByTheirSchema(String spec, String patch, String expected) {
-        assertThat(apply(schema("v1", "Pod"), in("spec", spec), in("spec", patch)))
-                .isEqualTo(new PatchResult.Patched(in("spec", expected)));
+        assertThat(apply(schema("v1", "Pod"), objectWith("spec", spec), objectWith("spec", patch)))
+                .isEqualTo(new PatchResult.Patched(objectWith("spec", expected)));
     }
 
     @Test
@@ -58,11 +58,11 @@ class StrategicMergePatchTest {
         assertThat(
                         apply(
                                 schema("v1", "Service"),
-                                in("spec", "{'ports':[{'port':80,'targetPort':8080}]}"),
-                                in("spec", "{'ports':[{'port':80,'name':'http'},{'port':443}]}")))
+                                objectWith("spec", "{'ports':[{'port':80,'targetPort':8080}]}"),
+                                objectWith("spec", "{'ports':[{'port':80,'name':'http'},{'port':443}]}")))
                 .isEqualTo(
                         new PatchResult.Patched(
-                                in(
+                                objectWith(
                                         "spec",
                                         "{'ports':[{'port':80,'targetPort':8080,'name':'http'},{'port':443}]}")));
     }
@@ -72,9 +72,9 @@ class StrategicMergePatchTest {
         assertThat(
                         apply(
                                 schema("v1", "ConfigMap"),
-                                in("metadata", "{'finalizers':['a','b']}"),
-                                in("metadata", "{'$deleteFromPrimitiveList/finalizers':['a']}")))
-                .isEqualTo(new PatchResult.Patched(in("metadata", "{'finalizers':['b']}")));
+                                objectWith("metadata", "{'finalizers':['a','b']}"),
+                                objectWith("metadata", "{'$deleteFromPrimitiveList/finalizers':['a']}")))
+                .isEqualTo(new PatchResult.Patched(objectWith("metadata", "{'finalizers':['b']}")));
     }
 
     @ParameterizedTest
@@ -87,14 +87,14 @@ class StrategicMergePatchTest {
                 "{'volumes':[{'name':'v','$retainKeys':['name'],'hostPath':{}}]} | $retainKeys does"
                         + " not name \"hostPath\"",
             })
-    void refusesWhatItCannotMerge(String patch, String message) {
+    void rejectsMalformedPatches(String patch, String message) {
         String spec = "{'containers':[{'name':'a'}],'volumes':[{'name':'v'}]}";
-        assertThat(apply(schema("v1", "Pod"), in("spec", spec), in("spec", patch)))
+        assertThat(apply(schema("v1", "Pod"), objectWith("spec", spec), objectWith("spec", patch)))
                 .isInstanceOfSatisfying(
-                        PatchResult.Refused.class,
-                        refused -> {
-                            assertThat(refused.reason()).isEqualTo(PatchResult.Reason.MALFORMED);
-                            assertThat(refused.message()).contains(message);
+                        PatchResult.Rejected.class,
+                        rejected -> {
+                            assertThat(rejected.reason()).isEqualTo(PatchResult.Reason.MALFORMED);
+                            assertThat(rejected.message()).contains(message);
                         });
     }
 
@@ -102,9 +102,9 @@ class StrategicMergePatchTest {
         return StrategicMergePatch.apply(schema, original, patch);
     }
 
-    private static ObjectNode in(String field, String json) {
-        JsonNode value = JsonText.parse(json.replace('\'', '"'));
+    private static ObjectNode objectWith(String field, String json) {
+        JsonNode value = EmbeddedJson.parse(json.replace('\'', '"'));
         return (ObjectNode)
-                JsonText.parse("{\"kind\":\"X\"}").<ObjectNode>deepCopy().set(field, value);
+                EmbeddedJson.parse("{\"kind\":\"X\"}").<ObjectNode>deepCopy().set(field, value);
     }
 }

@@ -36,13 +36,13 @@ class JsonPathTest {
                 ".n | []",
                 ".a.nothing.more | []",
             })
-    void findsValues(String path, String found) throws JsonProcessingException {
+    void findsValues(String path, String expected) throws JsonProcessingException {
         JsonNode object = Json.mapper().readTree(OBJECT);
-        assertThat(JsonPath.parse(path).all(object).toString()).isEqualTo(found);
+        assertThat(JsonPath.parse(path).all(object).toString()).isEqualTo(expected);
     }
 
     @Test
-    void refusesWhatItCannotRead() {
+    void rejectsUnsupportedSyntax() {
         assertThatThrownBy(() -> JsonPath.parse(".a[?(@.b>1)]"))
                 .hasMessage("JSONPath \".a[?(@.b>1)]\": cannot read \"[?(@.b>1)]\"");
     }

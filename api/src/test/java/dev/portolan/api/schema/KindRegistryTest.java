@@ -17,7 +17,7 @@ class KindRegistryTest {
             List.of(KindRegistry.federation(), KindRegistry.member());
 
     @Test
-    void federationServesPortolansKindsAndTemplates() {
+    void federationServesPortolanMcsAndPropagatedKinds() {
         KindRegistry federation = KindRegistry.federation();
         assertThat(federation.byKind("portolan.dev/v1alpha1", "Placement")).isPresent();
         assertThat(federation.byPath("portolan.dev", "v1alpha1", "memberclusters")).isPresent();
@@ -29,7 +29,7 @@ class KindRegistryTest {
     }
 
     @Test
-    void memberServesWhatRunsInACluster() {
+    void memberServesRuntimeKindsButNotPlacements() {
         KindRegistry member = KindRegistry.member();
         for (ResourceType type :
                 Set.of(
@@ -48,7 +48,7 @@ class KindRegistryTest {
 
     @ParameterizedTest
     @FieldSource("REGISTRIES")
-    void coreGroupComesFirstAndGroupsAreInOnePiece(KindRegistry registry) {
+    void listsCoreGroupFirstAndEachGroupOnce(KindRegistry registry) {
         assertThat(registry.groups()).startsWith("", "apps").doesNotHaveDuplicates();
         assertThat(registry.versions("apps")).containsExactly("v1");
         assertThat(registry.kinds("apps", "v1"))
@@ -58,7 +58,7 @@ class KindRegistryTest {
 
     @ParameterizedTest
     @FieldSource("REGISTRIES")
-    void everyNameThatKubectlTakesMeansOneKind(KindRegistry registry) {
+    void shortAndSingularNamesAreUnique(KindRegistry registry) {
         List<ServedKind> kinds =
                 registry.kinds().stream()
                         .filter(kind -> registry.byType(kind.type()).orElseThrow().equals(kind))
@@ -70,26 +70,26 @@ class KindRegistryTest {
 
     @ParameterizedTest
     @FieldSource("REGISTRIES")
-    void everyKindHasADescriptionAndFieldsOfEveryObject(KindRegistry registry) {
+    void everyKindHasDescriptionAndStandardFields(KindRegistry registry) {
         for (ServedKind kind : registry.kinds()) {
             assertThat(kind.description()).as(kind.kind()).isNotEmpty();
-            assertThat(((Schema.Structure) kind.schema().resolved()).fields())
+            assertThat(((Schema.ObjectSchema) kind.schema().resolved()).fields())
                     .as(kind.kind())
                     .containsKeys("apiVersion", "kind", "metadata");
         }
     }
 
     @Test
-    void refusesTwoKindsOfOneName() {
-        List<ServedKind> twice =
+    void rejectsDuplicateKinds() {
+        List<ServedKind> duplicates =
                 List.of(
                         KindRegistry.member().kinds().getFirst(),
                         KindRegistry.member().kinds().getFirst());
-        assertThatThrownBy(() -> KindRegistry.of(twice)).hasMessageContaining("served twice");
+        assertThatThrownBy(() -> KindRegistry.of(duplicates)).hasMessageContaining("served twice");
     }
 
     @Test
-    void takesAKindInPlaceOfOneThatItServes() {
+    void withKindsReplacesExistingKind() {
         ServedKind first = KindRegistry.member().kinds().getFirst();
         KindRegistry replaced = KindRegistry.member().withKinds(List.of(first));
         assertThat(replaced.kinds()).hasSameSizeAs(KindRegistry.member().kinds()).endsWith(first);

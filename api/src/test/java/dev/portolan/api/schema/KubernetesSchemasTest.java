@@ -14,14 +14,14 @@ import java.util.zip.GZIPInputStream;
 
 class KubernetesSchemasTest {
     @Test
-    void theFileIsWhatTheGeneratorMakes() throws IOException {
-        JsonNode carried;
+    void bundledSchemasMatchGeneratorOutput() throws IOException {
+        JsonNode bundled;
         try (InputStream in =
                 new GZIPInputStream(
                         KubernetesSchemas.class.getResourceAsStream(KubernetesSchemas.RESOURCE))) {
-            carried = Json.mapper().readTree(in);
+            bundled = Json.mapper().readTree(in);
         }
-        assertThat(SchemaGenerator.generate(KubernetesFacts.load()).equals(carried))
+        assertThat(SchemaGenerator.generate(KubernetesSchemaOverlay.load()).equals(bundled))
                 .as("run SchemaGenerator.main with the path of " + KubernetesSchemas.RESOURCE)
                 .isTrue();
     }

@@ -36,7 +36,7 @@ class OpenApiDocumentsTest {
     }
 
     @Test
-    void hashIsTheSameForTheSameKindsAndNotForOthers() {
+    void hashDependsOnlyOnServedKinds() {
         OpenApiDocuments again = OpenApiDocuments.of(KindRegistry.federation());
         OpenApiDocuments member = OpenApiDocuments.of(KindRegistry.member());
         assertThat(again.document("api/v1").orElseThrow().hash())
@@ -45,7 +45,7 @@ class OpenApiDocumentsTest {
     }
 
     @Test
-    void kubectlFindsAKindByItsPathAndItsPatchParameters() throws IOException {
+    void declaresPathsAndPatchParametersThatKubectlNeeds() throws IOException {
         JsonNode apps = document("apis/apps/v1");
         JsonNode patch =
                 apps.path("paths")
@@ -54,7 +54,7 @@ class OpenApiDocumentsTest {
         assertThat(patch.path("x-kubernetes-group-version-kind").path("kind").asText())
                 .isEqualTo("Deployment");
         List<String> parameters = new ArrayList<>();
-        patch.path("parameters").forEach(p -> parameters.add(p.path("name").asText()));
+        patch.path("parameters").forEach(parameter -> parameters.add(parameter.path("name").asText()));
         assertThat(parameters).contains("dryRun", "fieldValidation", "fieldManager", "force");
         assertThat(
                         document("apis/portolan.dev/v1alpha1")
@@ -86,20 +86,20 @@ class OpenApiDocumentsTest {
     }
 
     @Test
-    void aWrittenSchemaReadsBackAsItWas() throws IOException {
+    void schemaSurvivesWriteAndRead() throws IOException {
         JsonNode schemas = document("apis/apps/v1").path("components").path("schemas");
-        Schema read =
-                new SchemaReader(SchemaReader.definitions((ObjectNode) schemas))
+        Schema parsed =
+                new SchemaReader(SchemaReader.cachingResolver((ObjectNode) schemas))
                         .read(schemas.path("v1.PodSpec"));
-        Schema.Structure spec = (Schema.Structure) read;
+        Schema.ObjectSchema spec = (Schema.ObjectSchema) parsed;
         assertThat(spec.fields()).hasSizeGreaterThan(30);
-        assertThat(spec.fields().get("volumes").merge())
+        assertThat(spec.fields().get("volumes").mergeRule())
                 .isEqualTo(
-                        ((Schema.Structure) KubernetesSchemas.schema("v1.PodSpec"))
+                        ((Schema.ObjectSchema) KubernetesSchemas.schema("v1.PodSpec"))
                                 .fields()
                                 .get("volumes")
-                                .merge());
-        assertThat(((Schema.Sequence) spec.fields().get("containers").schema()).keys())
+                                .mergeRule());
+        assertThat(((Schema.ArraySchema) spec.fields().get("containers").schema()).keys())
                 .containsExactly("name");
     }
 }

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
-import dev.portolan.api.schema.Schema.Sequence;
-import dev.portolan.api.schema.Schema.Structure;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -32,12 +32,12 @@ class RealManifestsTest {
 
     @BeforeAll
     static void readManifests() throws IOException {
-        Path at = Path.of("").toAbsolutePath();
-        while (at != null && !Files.exists(at.resolve("shared/data/manifests"))) {
-            at = at.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (directory != null && !Files.exists(directory.resolve("shared/data/manifests"))) {
+            directory = directory.getParent();
         }
-        assumeTrue(at != null, "shared/data/manifests was not found next to the repository");
-        try (Stream<Path> files = Files.walk(at.resolve("shared/data/manifests"))) {
+        assumeTrue(directory != null, "shared/data/manifests was not found next to the repository");
+        try (Stream<Path> files = Files.walk(directory.resolve("shared/data/manifests"))) {
             for (Path file :
                     files.filter(path -> path.toString().matches(".*\\.ya?ml")).sorted().toList()) {
                 try (MappingIterator<JsonNode> documents =
@@ -57,8 +57,8 @@ class RealManifestsTest {
     }
 
     @Test
-    void everyOneIsWithoutFault() {
-        List<String> faults = new ArrayList<>();
+    void allManifestsPassValidation() {
+        List<String> failures = new ArrayList<>();
         int checked = 0;
         for (Document object : OBJECTS) {
             Optional<ServedKind> kind =
@@ -72,20 +72,20 @@ class RealManifestsTest {
                 ValidationReport report =
                         SchemaValidator.validate(kind.get().schema(), object.node());
                 if (!report.isClean()) {
-                    faults.add(object.kind() + " " + object.name() + " " + report);
+                    failures.add(object.kind() + " " + object.name() + " " + report);
                 }
             }
         }
-        System.out.printf("real manifests ran=%d passed=%d%n", checked, checked - faults.size());
-        assertThat(faults).isEmpty();
+        System.out.printf("real manifests ran=%d passed=%d%n", checked, checked - failures.size());
+        assertThat(failures).isEmpty();
         assertThat(checked).isGreaterThan(50);
     }
 
     @Test
-    void everyDefinitionMakesKinds() {
+    void allCrdsCanBeServed() {
         List<ServedKind> kinds = new ArrayList<>();
-        for (Document definition : definitions()) {
-            kinds.addAll(CustomKinds.read(definition));
+        for (Document definition : crds()) {
+            kinds.addAll(CrdParser.parse(definition));
         }
         assertThat(kinds).extracting(ServedKind::kind).contains("Certificate", "ServiceExport");
         OpenApiDocuments documents =
@@ -94,22 +94,22 @@ class RealManifestsTest {
     }
 
     @Test
-    void ourServiceImportsHaveEveryFieldOfTheirs() {
-        for (Document definition : definitions()) {
+    void bundledMcsCrdsHaveAllUpstreamFields() {
+        for (Document definition : crds()) {
             if (definition.text("spec", "group").equals("multicluster.x-k8s.io")) {
-                ServedKind theirs =
-                        CustomKinds.read(definition).stream()
+                ServedKind upstream =
+                        CrdParser.parse(definition).stream()
                                 .filter(kind -> kind.version().equals("v1alpha1"))
                                 .findFirst()
                                 .orElseThrow();
-                ServedKind ours =
+                ServedKind bundled =
                         KindRegistry.federation()
-                                .byKind(theirs.apiVersion(), theirs.kind())
+                                .byKind(upstream.apiVersion(), upstream.kind())
                                 .orElseThrow();
                 List<String> missing = new ArrayList<>();
-                compare(theirs.schema(), ours.schema(), theirs.kind(), missing);
+                compare(upstream.schema(), bundled.schema(), upstream.kind(), missing);
                 assertThat(missing).isEmpty();
-                assertThat(ours.names()).isEqualTo(withCategory(theirs.names()));
+                assertThat(bundled.names()).isEqualTo(withCategory(upstream.names()));
             }
         }
     }
@@ -122,35 +122,35 @@ class RealManifestsTest {
                 names.listKind());
     }
 
-    private static void compare(Schema theirs, Schema ours, String path, List<String> missing) {
-        switch (theirs.resolved()) {
-            case Structure structure -> {
-                Structure own = (Structure) ours.resolved();
-                structure
+    private static void compare(Schema upstream, Schema bundled, String path, List<String> missing) {
+        switch (upstream.resolved()) {
+            case ObjectSchema objectSchema -> {
+                ObjectSchema bundledSchema = (ObjectSchema) bundled.resolved();
+                objectSchema
                         .fields()
                         .forEach((name, field) ->
-                                own.field(name)
+                                bundledSchema.field(name)
                                         .ifPresentOrElse(
-                                                mine ->
+                                                bundledField ->
                                                         compare(
                                                                 field.schema(),
-                                                                mine,
+                                                                bundledField,
                                                                 path + "." + name,
                                                                 missing),
                                                 () -> missing.add(path + "." + name)));
             }
-            case Sequence sequence -> {
-                Sequence own = (Sequence) ours.resolved();
-                if (own.relation() != sequence.relation()) {
-                    missing.add(path + " is " + sequence.relation());
+            case ArraySchema arraySchema -> {
+                ArraySchema bundledSchema = (ArraySchema) bundled.resolved();
+                if (bundledSchema.listType() != arraySchema.listType()) {
+                    missing.add(path + " is " + arraySchema.listType());
                 }
-                compare(sequence.items(), own.items(), path + "[]", missing);
+                compare(arraySchema.items(), bundledSchema.items(), path + "[]", missing);
             }
             default -> {}
         }
     }
 
-    private static List<Document> definitions() {
+    private static List<Document> crds() {
         return OBJECTS.stream()
                 .filter(object -> object.kind().equals("CustomResourceDefinition"))
                 .filter(object -> object.apiVersion().equals("apiextensions.k8s.io/v1"))

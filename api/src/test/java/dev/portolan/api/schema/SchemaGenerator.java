@@ -33,13 +33,13 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Generates {@code kubernetes-schemas.json.gz}, the schemas of the built-in kinds. Names, types and descriptions come from the Kubernetes Java client's model classes; merge strategies and defaults come from {@link KubernetesFacts}.
+ * Generates {@code kubernetes-schemas.json.gz}, the schemas of the built-in kinds. Names, types and descriptions come from the Kubernetes Java client's model classes; merge strategies and defaults come from {@link KubernetesSchemaOverlay}.
  */
 final class SchemaGenerator {
-    private static final String MODELS = "io.kubernetes.client.openapi.models.";
+    private static final String MODEL_PACKAGE = "io.kubernetes.client.openapi.models.";
     private static final Pattern CLASS_NAME =
             Pattern.compile("([A-Z][a-z]+)?(V\\d+(?:(?:alpha|beta)\\d+)?)([A-Z].*)");
-    private static final int LONGEST_DESCRIPTION = 300;
+    private static final int MAX_DESCRIPTION_LENGTH = 300;
     private static final Map<Class<?>, String[]> SCALARS =
             Map.of(
                     String.class, new String[] {"string", ""},
@@ -53,7 +53,7 @@ final class SchemaGenerator {
                     Quantity.class, new String[] {"string", "quantity"});
 
     private final Map<String, ObjectNode> definitions = new TreeMap<>();
-    private final Deque<Class<?>> open = new ArrayDeque<>();
+    private final Deque<Class<?>> pendingClasses = new ArrayDeque<>();
 
     private SchemaGenerator() {}
 
@@ -62,7 +62,7 @@ final class SchemaGenerator {
  */
     public static void main(String[] args) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
-            Json.mapper().writeValue(out, generate(KubernetesFacts.load()));
+            Json.mapper().writeValue(out, generate(KubernetesSchemaOverlay.load()));
         }
     }
 
@@ -70,30 +70,30 @@ final class SchemaGenerator {
  * Returns every definition that is reachable from the overlay's roots.
  * @throws IllegalArgumentException if the overlay names a definition or field that does not exist
  */
-    static ObjectNode generate(KubernetesFacts facts) {
+    static ObjectNode generate(KubernetesSchemaOverlay overlay) {
         SchemaGenerator generator = new SchemaGenerator();
-        facts.roots().forEach(root -> generator.open.add(classOf(root)));
-        while (!generator.open.isEmpty()) {
-            generator.define(generator.open.remove());
+        overlay.roots().forEach(root -> generator.pendingClasses.add(classOf(root)));
+        while (!generator.pendingClasses.isEmpty()) {
+            generator.define(generator.pendingClasses.remove());
         }
-        ObjectNode all = JsonNodeFactory.instance.objectNode();
-        generator.definitions.forEach(all::set);
-        facts.applyTo(all);
-        return all;
+        ObjectNode result = JsonNodeFactory.instance.objectNode();
+        generator.definitions.forEach(result::set);
+        overlay.applyTo(result);
+        return result;
     }
 
     private static Class<?> classOf(String definition) {
         String[] parts = definition.split("\\.");
-        String prefix = parts.length == 3 ? capitalised(parts[0]) : "";
-        String name = prefix + capitalised(parts[parts.length - 2]) + parts[parts.length - 1];
+        String prefix = parts.length == 3 ? capitalize(parts[0]) : "";
+        String name = prefix + capitalize(parts[parts.length - 2]) + parts[parts.length - 1];
         try {
-            return Class.forName(MODELS + name);
+            return Class.forName(MODEL_PACKAGE + name);
         } catch (ClassNotFoundException e) {
             throw new IllegalArgumentException("no class for " + definition, e);
         }
     }
 
-    private static String capitalised(String word) {
+    private static String capitalize(String word) {
         return word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
     }
 
@@ -116,7 +116,7 @@ final class SchemaGenerator {
         definition.put("type", "object");
         ApiModel model = type.getAnnotation(ApiModel.class);
         if (model != null) {
-            definition.put("description", shortened(model.description()));
+            definition.put("description", truncateDescription(model.description()));
         }
         Map<String, Field> fields = new TreeMap<>();
         for (Field field : type.getDeclaredFields()) {
@@ -126,28 +126,28 @@ final class SchemaGenerator {
             }
         }
         ObjectNode properties = definition.putObject("properties");
-        fields.forEach((field, member) -> property(definition, properties, field, type, member));
+        fields.forEach((field, javaField) -> addProperty(definition, properties, field, type, javaField));
     }
 
-    private void property(
+    private void addProperty(
             ObjectNode definition,
             ObjectNode properties,
             String name,
             Class<?> type,
-            Field member) {
-        ObjectNode property = schema(member.getGenericType());
-        ApiModelProperty about = annotation(type, member);
-        if (about != null) {
-            property.put("description", shortened(about.value()));
-            if (about.required()) {
+            Field javaField) {
+        ObjectNode property = schema(javaField.getGenericType());
+        ApiModelProperty documentation = getterAnnotation(type, javaField);
+        if (documentation != null) {
+            property.put("description", truncateDescription(documentation.value()));
+            if (documentation.required()) {
                 definition.withArray("/required").add(name);
             }
         }
         properties.set(name, property);
     }
 
-    private static @Nullable ApiModelProperty annotation(Class<?> type, Field member) {
-        String suffix = capitalised(member.getName());
+    private static @Nullable ApiModelProperty getterAnnotation(Class<?> type, Field javaField) {
+        String suffix = capitalize(javaField.getName());
         for (Method method : type.getDeclaredMethods()) {
             boolean getter =
                     method.getParameterCount() == 0
@@ -171,8 +171,8 @@ final class SchemaGenerator {
             }
             return schema;
         }
-        Class<?> single = (Class<?>) type;
-        String[] scalar = SCALARS.get(single);
+        Class<?> rawType = (Class<?>) type;
+        String[] scalar = SCALARS.get(rawType);
         if (scalar != null) {
             schema.put("type", scalar[0]);
             if (!scalar[1].isEmpty()) {
@@ -180,24 +180,24 @@ final class SchemaGenerator {
             }
             return schema;
         }
-        if (single == Object.class) {
+        if (rawType == Object.class) {
             return schema;
         }
-        open.add(single);
-        return schema.put("$ref", definitionOf(single));
+        pendingClasses.add(rawType);
+        return schema.put("$ref", definitionOf(rawType));
     }
 
     /**
  * Truncates a description to the length limit, at the end of a sentence if possible.
  */
-    private static String shortened(String text) {
+    private static String truncateDescription(String text) {
         String line = text.replaceAll("\\s+", " ").strip();
-        if (line.length() <= LONGEST_DESCRIPTION) {
+        if (line.length() <= MAX_DESCRIPTION_LENGTH) {
             return line;
         }
-        int end = line.lastIndexOf(". ", LONGEST_DESCRIPTION);
+        int end = line.lastIndexOf(". ", MAX_DESCRIPTION_LENGTH);
         return end > 0
                 ? line.substring(0, end + 1)
-                : line.substring(0, line.lastIndexOf(' ', LONGEST_DESCRIPTION)) + " …";
+                : line.substring(0, line.lastIndexOf(' ', MAX_DESCRIPTION_LENGTH)) + " …";
     }
 }

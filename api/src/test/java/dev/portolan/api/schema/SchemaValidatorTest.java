@@ -44,7 +44,7 @@ class SchemaValidatorTest {
     }
 
     @Test
-    void findsEveryWrongValueAndSaysWhatWouldBeRight() throws JsonProcessingException {
+    void reportsEveryInvalidValueWithExpectedForm() throws JsonProcessingException {
         ValidationReport report =
                 validate(
                         """
@@ -105,7 +105,7 @@ class SchemaValidatorTest {
                 "workloadAffinity: {preferred: [{weight: 101, labelSelector: {}}]} |"
                         + " spec.workloadAffinity.preferred[0].weight | FieldValueInvalid",
             })
-    void checksOurOwnKinds(String spec, String field, Cause cause) throws JsonProcessingException {
+    void validatesPortolanKinds(String spec, String field, Cause cause) throws JsonProcessingException {
         ValidationReport report =
                 validate(
                         """
@@ -124,7 +124,7 @@ class SchemaValidatorTest {
     }
 
     @Test
-    void acceptsWhatKubernetesAccepts() throws JsonProcessingException {
+    void acceptsSamePortWithDifferentProtocols() throws JsonProcessingException {
         assertThat(
                         validate(
                                         """
@@ -142,15 +142,15 @@ class SchemaValidatorTest {
     }
 
     @Test
-    void defaultsFillOurOwnKindsOnly() {
+    void appliesDefaultsOnlyToCustomKinds() {
         KindRegistry registry = KindRegistry.federation();
         ServedKind policy =
                 registry.byKind("portolan.dev/v1alpha1", "PlacementPolicy").orElseThrow();
-        Document filled =
-                Defaults.apply(
+        Document defaulted =
+                SchemaDefaults.apply(
                         policy,
                         Document.parse("{\"spec\": {\"replicas\": {\"mode\": \"Divide\"}}}"));
-        assertThat(filled.toString())
+        assertThat(defaulted.toString())
                 .isEqualTo(
                         """
                         {"spec":{"replicas":{"mode":"Divide","division":"Capacity",\
@@ -160,14 +160,14 @@ class SchemaValidatorTest {
                         """);
         ServedKind service = registry.byKind("v1", "Service").orElseThrow();
         Document template = Document.parse("{\"spec\": {\"ports\": [{\"port\": 80}]}}");
-        assertThat(Defaults.apply(service, template)).isEqualTo(template);
+        assertThat(SchemaDefaults.apply(service, template)).isEqualTo(template);
     }
 
     @Test
     void pruningDropsUnknownFieldsOnly() {
         ServedKind kind = KindRegistry.federation().byKind("v1", "ConfigMap").orElseThrow();
         Document pruned =
-                Defaults.prune(
+                SchemaDefaults.prune(
                         kind,
                         Document.parse(
                                 "{\"kind\": \"ConfigMap\", \"dta\": {}, \"data\": {\"a\":"

@@ -23,18 +23,18 @@ class CertificateAuthorityTest {
     private static final InstantSource CLOCK =
             InstantSource.fixed(Instant.parse("2026-05-01T12:00:00Z"));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void signsServersForNamesAndAddresses() throws Exception {
+    void serverCertificateCoversNamesAndAddresses() throws Exception {
         CertificateAuthority authority = CertificateAuthority.inMemory("test", CLOCK);
         X509Certificate server =
-                read(
+                parseCertificate(
                         authority
                                 .issueServer(List.of("127.0.0.1", "api.example.com"))
                                 .certificatePem());
 
-        server.verify(read(authority.certificatePem()).getPublicKey());
+        server.verify(parseCertificate(authority.certificatePem()).getPublicKey());
         assertThat(server.getSubjectAlternativeNames().toString())
                 .contains("127.0.0.1", "api.example.com");
         assertThat(server.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
@@ -42,12 +42,12 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void signsNodesThatBothCallAndAreCalled() throws Exception {
+    void nodeCertificateAllowsServerAndClientAuthentication() throws Exception {
         CertificateAuthority authority = CertificateAuthority.inMemory("test", CLOCK);
         X509Certificate node =
-                read(authority.issueNode(URI.create("portolan://north/node-1")).certificatePem());
+                parseCertificate(authority.issueNode(URI.create("portolan://north/node-1")).certificatePem());
 
-        node.verify(read(authority.certificatePem()).getPublicKey());
+        node.verify(parseCertificate(authority.certificatePem()).getPublicKey());
         assertThat(node.getSubjectAlternativeNames())
                 .containsExactly(List.of(6, "portolan://north/node-1"));
         assertThat(node.getExtendedKeyUsage())
@@ -55,65 +55,65 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void opensTheApiToNoNode() throws Exception {
+    void nodeCertificateCannotAuthenticateToApi() throws Exception {
         X509Certificate node =
-                read(
+                parseCertificate(
                         CertificateAuthority.inMemory("test", CLOCK)
                                 .issueNode(URI.create("portolan://north/node-1"))
                                 .certificatePem());
         assertThat(
-                        new Authenticator(BearerTokens.NONE)
+                        new RequestAuthenticator(BearerTokens.NONE)
                                 .authenticate(Optional.empty(), () -> List.of(node)))
                 .isInstanceOfSatisfying(
-                        Authentication.Refused.class,
-                        refused -> assertThat(refused.why()).contains("control node"));
+                        AuthenticationResult.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).contains("control node"));
     }
 
     @Test
-    void makesAClientWhoItIs() throws Exception {
+    void clientCertificateCarriesUserAndGroups() throws Exception {
         CertificateAuthority authority = CertificateAuthority.inMemory("test", CLOCK);
         X509Certificate client =
-                read(
+                parseCertificate(
                         authority
-                                .issueClient(new Identity("alice", List.of("admins", "dev, team")))
+                                .issueClient(new UserIdentity("alice", List.of("admins", "dev, team")))
                                 .certificatePem());
 
-        Authentication known =
-                new Authenticator(BearerTokens.NONE)
+        AuthenticationResult result =
+                new RequestAuthenticator(BearerTokens.NONE)
                         .authenticate(Optional.empty(), () -> List.of(client));
-        assertThat(known)
+        assertThat(result)
                 .isEqualTo(
-                        new Authentication.Authenticated(
-                                new Identity(
+                        new AuthenticationResult.Authenticated(
+                                new UserIdentity(
                                         "alice",
                                         List.of("admins", "dev, team", "system:authenticated"))));
     }
 
     @Test
-    void isTheSameAfterARestartAndKeepsItsKeyToItself() throws Exception {
-        String before = CertificateAuthority.in(folder, "test", CLOCK).certificatePem();
-        CertificateAuthority after = CertificateAuthority.in(folder, "test", CLOCK);
+    void persistsAcrossRestartWithOwnerOnlyKey() throws Exception {
+        String before = CertificateAuthority.loadOrCreate(directory, "test", CLOCK).certificatePem();
+        CertificateAuthority after = CertificateAuthority.loadOrCreate(directory, "test", CLOCK);
 
         assertThat(after.certificatePem()).isEqualTo(before);
-        read(after.issueServer(List.of("localhost")).certificatePem())
-                .verify(read(before).getPublicKey());
+        parseCertificate(after.issueServer(List.of("localhost")).certificatePem())
+                .verify(parseCertificate(before).getPublicKey());
         assertThat(
                         PosixFilePermissions.toString(
-                                Files.getPosixFilePermissions(folder.resolve("ca.key"))))
+                                Files.getPosixFilePermissions(directory.resolve("ca.key"))))
                 .isEqualTo("rw-------");
     }
 
     @Test
-    void refusesHalfAnAuthority() throws Exception {
-        CertificateAuthority.in(folder, "test", CLOCK);
-        Files.delete(folder.resolve("ca.key"));
-        assertThatThrownBy(() -> CertificateAuthority.in(folder, "test", CLOCK))
+    void failsIfKeyFileIsMissing() throws Exception {
+        CertificateAuthority.loadOrCreate(directory, "test", CLOCK);
+        Files.delete(directory.resolve("ca.key"));
+        assertThatThrownBy(() -> CertificateAuthority.loadOrCreate(directory, "test", CLOCK))
                 .isInstanceOf(CertificateAuthorityException.class)
                 .hasMessageContaining("ca.key")
                 .hasMessageContaining("restore it");
     }
 
-    private static X509Certificate read(String pem) throws Exception {
+    private static X509Certificate parseCertificate(String pem) throws Exception {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509")
                         .generateCertificate(

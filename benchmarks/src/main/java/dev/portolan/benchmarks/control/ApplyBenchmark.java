@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.control.state.Applied;
-import dev.portolan.control.state.Command;
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Request;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class ApplyBenchmark {
-    private static final int BYTES = 256;
+    private static final int VALUE_BYTES = 256;
 
     @Param({"2000", "100000"})
     public int objects;
@@ -49,45 +49,45 @@ public class ApplyBenchmark {
     private long sequence;
 
     @Setup
-    public void fill() {
+    public void setUp() {
         Random random = new Random(1);
-        List<byte[]> second = new ArrayList<>();
+        List<byte[]> secondPass = new ArrayList<>();
         for (int i = 0; i < objects; i++) {
             ResourceKey key =
                     new ResourceKey(
                             ResourceType.CONFIG_MAPS, Namespace.of("benchmark"), "object-" + i);
             state = state.apply(transact(Write.create(key, value(random)))).next();
-            commands.add(encoded(key, value(random)));
-            second.add(encoded(key, value(random)));
+            commands.add(encodeUpdate(key, value(random)));
+            secondPass.add(encodeUpdate(key, value(random)));
         }
         Collections.shuffle(commands, random);
-        Collections.shuffle(second, random);
-        commands.addAll(second);
+        Collections.shuffle(secondPass, random);
+        commands.addAll(secondPass);
     }
 
     @Benchmark
-    public Applied apply() {
-        Command command =
+    public StateTransition apply() {
+        StoreCommand command =
                 CommandCodec.decode(commands.get((int) (sequence % commands.size()))).command();
         sequence++;
-        Applied applied = state.apply(new Request(new RequestId("node-1#1", sequence), command));
-        state = applied.next();
-        return applied;
+        StateTransition stateTransition = state.apply(new CommandRequest(new RequestId("node-1#1", sequence), command));
+        state = stateTransition.next();
+        return stateTransition;
     }
 
-    private static byte[] encoded(ResourceKey key, Document value) {
+    private static byte[] encodeUpdate(ResourceKey key, Document value) {
         return CommandCodec.encode(
-                new Request(
+                new CommandRequest(
                         new RequestId("node-1#1", 1),
                         transact(new Write.Update(key, value, Optional.empty()))));
     }
 
-    private static Command transact(Write write) {
-        return new Command.Transact(List.of(write));
+    private static StoreCommand transact(Write write) {
+        return new StoreCommand.Transact(List.of(write));
     }
 
     private static Document value(Random random) {
         String text = Long.toHexString(random.nextLong() | Long.MIN_VALUE);
-        return Document.parse("{\"v\":\"" + text.repeat(BYTES / text.length()) + "\"}");
+        return Document.parse("{\"v\":\"" + text.repeat(VALUE_BYTES / text.length()) + "\"}");
     }
 }

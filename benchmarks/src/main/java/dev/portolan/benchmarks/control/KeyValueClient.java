@@ -52,7 +52,7 @@ final class KeyValueClient implements AutoCloseable {
     long put(int caller, String key, ByteString value) {
         return call(
                         caller,
-                        KeyValueCalls.PUT,
+                        KeyValueMethods.PUT,
                         PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .setValue(value)
@@ -66,27 +66,27 @@ final class KeyValueClient implements AutoCloseable {
  * @throws IllegalStateException if the key does not exist
  */
     void get(int caller, String key) {
-        RangeResponse answer =
+        RangeResponse response =
                 call(
                         caller,
-                        KeyValueCalls.RANGE,
+                        KeyValueMethods.RANGE,
                         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
-        if (answer.getCount() != 1) {
+        if (response.getCount() != 1) {
             throw new IllegalStateException("key not found: " + key);
         }
     }
 
     /**
  * Returns the status of a Portolan node, or empty if the node is not reachable yet.
- * @param collect true to run a garbage collection before the heap is measured
+ * @param collectGarbage true to run a garbage collection before the heap is measured
  */
-    Optional<StatusResponse> status(boolean collect) {
+    Optional<StatusResponse> status(boolean collectGarbage) {
         try {
             return Optional.of(
                     call(
                             0,
-                            KeyValueCalls.STATUS,
-                            StatusRequest.newBuilder().setCollect(collect).build()));
+                            KeyValueMethods.STATUS,
+                            StatusRequest.newBuilder().setCollect(collectGarbage).build()));
         } catch (StatusRuntimeException e) {
             return Optional.empty(); // The caller retries until its timeout.
         }
@@ -95,8 +95,8 @@ final class KeyValueClient implements AutoCloseable {
     /**
  * Makes a Portolan node start a snapshot.
  */
-    void snapshot() {
-        var _ = call(0, KeyValueCalls.STATUS, StatusRequest.newBuilder().setSnapshot(true).build());
+    void triggerSnapshot() {
+        var _ = call(0, KeyValueMethods.STATUS, StatusRequest.newBuilder().setSnapshot(true).build());
     }
 
     @Override

@@ -1,17 +1,17 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.discovery.ClientLocation;
-import dev.portolan.dns.catalog.CatalogFeed;
+import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ServerBlock;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.ServerParts;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.ServerContext;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.portolan.PortolanSetup;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -47,24 +47,24 @@ import java.util.concurrent.TimeUnit;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class AnswerBenchmark {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
-    private static final int PACKET = 1232;
+    private static final int MAX_UDP_BYTES = 1232;
 
-    private final MemoryStore store = new MemoryStore();
-    private final byte[][] queries = new byte[Federation.SERVICES][];
+    private final InMemoryStore store = new InMemoryStore();
+    private final byte[][] queries = new byte[SyntheticServices.SERVICES][];
     private final ReplyEncoder encoder = new ReplyEncoder();
-    private CatalogFeed feed;
+    private CatalogInformer feed;
     private Plugin plugin;
-    private Request.Arrival arrival;
+    private Request.ConnectionInfo connectionInfo;
     private int next;
 
     @Setup
-    public void fill() throws InterruptedException {
-        Federation.writeTo(store);
-        feed = CatalogFeed.start(store);
-        Federation.await(feed);
-        ServerBlock block = Corefile.parse(Federation.COREFILE).blocks().getFirst();
-        Services services =
-                new Services(
+    public void setUp() throws InterruptedException {
+        SyntheticServices.writeTo(store);
+        feed = CatalogInformer.start(store);
+        SyntheticServices.awaitCatalog(feed);
+        ServerBlock block = Corefile.parse(SyntheticServices.COREFILE).blocks().getFirst();
+        PluginServices services =
+                new PluginServices(
                         feed,
                         ClientLocation.anywhere(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
@@ -77,12 +77,12 @@ public class AnswerBenchmark {
                                         block.named("portolan"),
                                         List.of(ZONE),
                                         services,
-                                        new ServerParts()))
+                                        new ServerContext()))
                         .orElseThrow();
         var client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 53_000);
-        arrival = new Request.Arrival(client, client, Transport.UDP, "dns://:53");
+        connectionInfo = new Request.ConnectionInfo(client, client, DnsTransport.UDP, "dns://:53");
         for (int i = 0; i < queries.length; i++) {
-            queries[i] = Federation.query(i, i);
+            queries[i] = SyntheticServices.query(i, i);
         }
     }
 
@@ -100,17 +100,17 @@ public class AnswerBenchmark {
         next = next + 1 == queries.length ? 0 : next + 1;
         byte[] bytes = queries[next];
         if (!(QueryDecoder.decode(bytes, bytes.length)
-                instanceof QueryDecoder.Result.Asked asked)) {
+                instanceof QueryDecoder.Result.Valid decoded)) {
             throw new IllegalStateException("cannot decode the query");
         }
-        Query query = asked.query();
+        Query query = decoded.query();
         Reply reply =
                 plugin.serve(
-                        new Request(query, arrival, ZONE, new Metadata(), 0, Request.Whole.NOTHING),
+                        new Request(query, connectionInfo, ZONE, new QueryMetadata(), 0, Request.InternalResolver.REFUSE_ALL),
                         request -> Reply.failure(ResponseCode.REFUSED, "", "no plugin answered"));
         if (reply.answers().isEmpty()) {
             throw new IllegalStateException("no answer to " + query);
         }
-        return encoder.encode(query, reply, PACKET);
+        return encoder.encode(query, reply, MAX_UDP_BYTES);
     }
 }

@@ -1,18 +1,18 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.Patience;
-import dev.portolan.members.agent.AgentPace;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
-import dev.portolan.simulator.cluster.MemberPlan;
-import dev.portolan.simulator.network.Location;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
+import dev.portolan.simulator.network.CloudRegion;
 
 import io.vertx.core.Vertx;
 
@@ -50,27 +50,27 @@ final class SimulatedMembers implements AutoCloseable {
     private static final int FLEET_SIZE = 5;
 
     private static final int FIRST_NETWORK = 41;
-    private static final Location PLACE = Location.parse("aws/eu-central-1");
+    private static final CloudRegion LOCATION = CloudRegion.parse("aws/eu-central-1");
 
     private final Vertx vertx = Vertx.vertx();
     private final List<SimulatedFleet> fleets = new ArrayList<>();
     private final ScheduledExecutorService heartbeats =
             Executors.newSingleThreadScheduledExecutor();
 
-    SimulatedMembers(int count, Path folder) throws InterruptedException {
+    SimulatedMembers(int count, Path directory) throws InterruptedException {
         var groups =
                 IntStream.range(0, count)
                         .mapToObj(SimulatedMembers::plan)
                         .gather(Gatherers.windowFixed(FLEET_SIZE))
                         .toList();
-        for (List<MemberPlan> plans : groups) {
-            var plan = new FleetPlan(FIRST_NETWORK + fleets.size(), false, PLACE, plans);
+        for (List<SimulatedMemberSpec> plans : groups) {
+            var plan = new SimulatedFleetSpec(FIRST_NETWORK + fleets.size(), false, LOCATION, plans);
             fleets.add(
                     SimulatedFleet.start(
-                            plan, folder, vertx, InstantSource.system(), new SecureRandom()));
+                            plan, directory, vertx, InstantSource.system(), new SecureRandom()));
         }
         all().forEach(SimulatedMembers::warmUp);
-        long periodMillis = AgentPace.DEFAULTS.heartbeat().toMillis();
+        long periodMillis = AgentTiming.DEFAULTS.heartbeatInterval().toMillis();
         var phases = new Random(1);
         for (SimulatedCluster member : all()) {
             // A heartbeat that fails shows as a member that is not healthy.
@@ -88,7 +88,7 @@ final class SimulatedMembers implements AutoCloseable {
     }
 
     /** Registers all members, and returns once they are healthy. */
-    void join(DaemonProcess daemon) {
+    void join(BenchmarkDaemon daemon) {
         for (SimulatedCluster member : all()) {
             daemon.create(
                     "/api/v1/namespaces/portolan-system/secrets",
@@ -108,7 +108,7 @@ final class SimulatedMembers implements AutoCloseable {
                     """
                             .formatted(member.name(), Json.tree(member.gateway())));
         }
-        Patience.until(
+        BenchmarkPoller.until(
                 Duration.ofMinutes(5),
                 Duration.ofSeconds(2),
                 "all members to become healthy",
@@ -116,8 +116,8 @@ final class SimulatedMembers implements AutoCloseable {
     }
 
     /** Returns true if every member is Ready, with an inventory and a fresh heartbeat. */
-    boolean areHealthy(DaemonProcess daemon) {
-        daemon.process().check();
+    boolean areHealthy(BenchmarkDaemon daemon) {
+        daemon.process().requireAlive();
         return all().size()
                 == daemon.api().list(MEMBER_CLUSTERS).stream()
                         .map(MemberCluster::read)
@@ -131,7 +131,7 @@ final class SimulatedMembers implements AutoCloseable {
     /** A server builds its TLS context on first use. Hundreds at once would time out the probes. */
     private static void warmUp(SimulatedCluster member) {
         URI api = URI.create(member.apiUrl());
-        var sockets = Pem.trusting("the authority", member.caCertificate()).getSocketFactory();
+        var sockets = Pem.sslContextTrusting("the authority", member.caCertificate()).getSocketFactory();
         try (var socket = (SSLSocket) sockets.createSocket(api.getHost(), api.getPort())) {
             socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
             socket.startHandshake();
@@ -140,18 +140,18 @@ final class SimulatedMembers implements AutoCloseable {
         }
     }
 
-    private static MemberPlan plan(int number) {
-        return new MemberPlan(
+    private static SimulatedMemberSpec plan(int number) {
+        return new SimulatedMemberSpec(
                 new ClusterName("member-" + number),
                 1 + number % FLEET_SIZE,
-                PLACE,
+                LOCATION,
                 List.of("eu-central-1a"),
-                List.of(MemberPlan.NodeGroup.of("m6i.4xlarge", 10, 16, 64)),
+                List.of(SimulatedMemberSpec.NodeGroup.of("m6i.4xlarge", 10, 16, 64)),
                 List.of());
     }
 
     private static void renewLease(SimulatedCluster member) {
-        OneMember.put(
+        SingleMemberFixture.upsert(
                 member.store(),
                 ResourceType.LEASES,
                 Document.parse(

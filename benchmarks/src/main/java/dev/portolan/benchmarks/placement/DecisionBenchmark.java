@@ -36,7 +36,7 @@ public class DecisionBenchmark {
     private int next;
 
     @Setup
-    public void build() {
+    public void setUp() {
         GeneratedFleet generated = new GeneratedFleet(clusters);
         fleet = generated.view();
         requests = generated.requests(1_000, 60);

@@ -1,11 +1,11 @@
 package dev.portolan.benchmarks.placement;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
@@ -21,7 +21,7 @@ import java.util.Random;
  * A deterministic generator of member clusters and workloads for the scheduler benchmarks. The clusters span twenty regions and have ten node shapes each.
  */
 final class GeneratedFleet {
-    private static final int SHAPES = 10;
+    private static final int NODE_SHAPES = 10;
     private static final int REGIONS = 20;
     private static final int POLICIES = 20;
 
@@ -39,20 +39,20 @@ final class GeneratedFleet {
     /**
  * Generates the clusters, each with a measured latency to one cluster in every region.
  */
-    List<ClusterFixture> members() {
-        List<ClusterFixture> members = new ArrayList<>();
+    List<MemberClusterFixture> members() {
+        List<MemberClusterFixture> members = new ArrayList<>();
         for (int i = 0; i < clusters; i++) {
-            ClusterFixture member =
-                    aCluster(name(i)).in("cloud-" + i % 3, "region-" + i % REGIONS).withoutNodes();
-            for (int shape = 0; shape < SHAPES; shape++) {
+            MemberClusterFixture member =
+                    aCluster(name(i)).inRegion("cloud-" + i % 3, "region-" + i % REGIONS).withoutNodes();
+            for (int shape = 0; shape < NODE_SHAPES; shape++) {
                 member.andNodes(
                         1 + random.nextInt(20),
-                        ClusterFixture.node(16, 64),
-                        ClusterFixture.node(1 + random.nextInt(15), 1 + random.nextInt(60)));
+                        MemberClusterFixture.nodeCapacity(16, 64),
+                        MemberClusterFixture.nodeCapacity(1 + random.nextInt(15), 1 + random.nextInt(60)));
             }
             for (int to = 0; to < Math.min(REGIONS, clusters); to++) {
                 if (to != i) {
-                    member.at(1 + random.nextDouble() * 200, name(to));
+                    member.withLatency(1 + random.nextDouble() * 200, name(to));
                 }
             }
             members.add(member);
@@ -63,7 +63,7 @@ final class GeneratedFleet {
     /**
  * Generates workloads with random resource requests under twenty shared policies. Every fourth has a fresh volume replica on one cluster.
  */
-    List<PlacementRequest> requests(int count, int mostReplicas) {
+    List<PlacementRequest> requests(int count, int maxReplicas) {
         List<PlacementPolicy> policies = new ArrayList<>();
         for (int i = 0; i < POLICIES; i++) {
             policies.add(policy("p" + i).build());
@@ -72,7 +72,7 @@ final class GeneratedFleet {
         for (int i = 0; i < count; i++) {
             var workload =
                     aDeployment("w" + i)
-                            .withReplicas(1 + random.nextInt(mostReplicas))
+                            .withReplicas(1 + random.nextInt(maxReplicas))
                             .requesting(
                                     (10 + random.nextInt(990)) + "m",
                                     (16 + random.nextInt(2_000)) + "Mi");
@@ -83,7 +83,7 @@ final class GeneratedFleet {
                         true,
                         Duration.ofMinutes(1));
             }
-            requests.add(workload.under(policies.get(i % POLICIES)));
+            requests.add(workload.requestWith(policies.get(i % POLICIES)));
         }
         return requests;
     }
@@ -94,8 +94,8 @@ final class GeneratedFleet {
     PolicyFixture policy(String name) {
         return aPolicy(name)
                 .dividing(ReplicaRule.Division.Capacity)
-                .spreading("region", 2, 3, 0)
-                .spreading("cluster", 1, 2, 0)
+                .withSpread("region", 2, 3, 0)
+                .withSpread("cluster", 1, 2, 0)
                 .withClientsIn("region-" + random.nextInt(REGIONS), 60)
                 .withClientsIn("region-" + random.nextInt(REGIONS), 40);
     }

@@ -1,11 +1,11 @@
 package dev.portolan.benchmarks.placement;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
@@ -26,32 +26,32 @@ public final class SeededFederation {
     /**
  * One workload in ten is pinned to the primary cluster of its volumes. These come first in the list.
  */
-    private static final int WITH_VOLUMES = 10;
+    private static final int STATEFUL_ONE_IN = 10;
 
     /**
  * The side of the square latency map.
  */
-    private static final double WIDTH_MILLIS = 150;
+    private static final double MAP_WIDTH_MILLIS = 150;
 
     /**
  * The default score weights of a policy.
  */
-    private static final double CAPACITY = 1;
+    private static final double CAPACITY_WEIGHT = 1;
 
-    private static final double LATENCY = 2;
-    private static final double STORAGE = 2;
+    private static final double LATENCY_WEIGHT = 2;
+    private static final double STORAGE_WEIGHT = 2;
 
-    private final double stability;
+    private final double stabilityWeight;
     private final FleetView view;
     private final List<PlacementRequest> requests = new ArrayList<>();
-    private final List<Places> places = new ArrayList<>();
+    private final List<Spread> spreads = new ArrayList<>();
 
     /**
  * The required division of a workload.
  * @param count the number of clusters, whose replica counts differ by at most one
- * @param inRegions true if the clusters must be in different regions
+ * @param distinctRegions true if the clusters must be in different regions
  */
-    public record Places(int count, boolean inRegions) {}
+    public record Spread(int count, boolean distinctRegions) {}
 
     private record Point(double x, double y) {
         double millisTo(Point other) {
@@ -59,15 +59,15 @@ public final class SeededFederation {
         }
     }
 
-    private SeededFederation(RandomGenerator random, double stability) {
-        this.stability = stability;
+    private SeededFederation(RandomGenerator random, double stabilityWeight) {
+        this.stabilityWeight = stabilityWeight;
         int clusters = 3 + random.nextInt(10);
         int workloads = 5 + random.nextInt(36);
         int regions = 2 + random.nextInt(5);
-        double load = 0.3 + 0.55 * random.nextDouble();
+        double utilization = 0.3 + 0.55 * random.nextDouble();
         double cores = 0;
         for (int w = 0; w < workloads; w++) {
-            boolean hasVolumes = w < workloads / WITH_VOLUMES;
+            boolean hasVolumes = w < workloads / STATEFUL_ONE_IN;
             PlacementRequest request = request(w, hasVolumes, clusters, regions, random);
             requests.add(request);
             cores +=
@@ -75,15 +75,15 @@ public final class SeededFederation {
                             * request.workload().request().cpu().value()
                             / 1000.0;
         }
-        this.view = fleet(clusters, regions, cores / load, random);
+        this.view = fleet(clusters, regions, cores / utilization, random);
     }
 
     /**
  * Generates the problem for a seed.
- * @param stability the score weight that penalizes moves; 0 makes them free
+ * @param stabilityWeight the score weight that penalizes moves; 0 makes them free
  */
-    public static SeededFederation of(long seed, double stability) {
-        return new SeededFederation(new SplittableRandom(seed), stability);
+    public static SeededFederation of(long seed, double stabilityWeight) {
+        return new SeededFederation(new SplittableRandom(seed), stabilityWeight);
     }
 
     /**
@@ -93,68 +93,68 @@ public final class SeededFederation {
             int number, boolean hasVolumes, int clusters, int regions, RandomGenerator random) {
         PolicyFixture policy = aPolicy("p" + number);
         int count = Math.min(2 + random.nextInt(2), Math.min(clusters, regions));
-        Places wanted =
+        Spread spread =
                 switch (hasVolumes ? 0 : random.nextInt(3)) {
-                    case 0 -> new Places(1, false);
-                    case 1 -> new Places(count, false);
-                    default -> new Places(count, true);
+                    case 0 -> new Spread(1, false);
+                    case 1 -> new Spread(count, false);
+                    default -> new Spread(count, true);
                 };
-        places.add(wanted);
-        if (wanted.count() == 1) {
+        spreads.add(spread);
+        if (spread.count() == 1) {
             policy.dividing(ReplicaRule.Division.Pack);
-        } else if (wanted.inRegions()) {
+        } else if (spread.distinctRegions()) {
             policy.dividing(ReplicaRule.Division.Even)
-                    .spreading("region", count, count, 0)
-                    .spreading("cluster", 1, 1, 0);
+                    .withSpread("region", count, count, 0)
+                    .withSpread("cluster", 1, 1, 0);
         } else {
-            policy.dividing(ReplicaRule.Division.Even).atLeast(count).atMost(count);
+            policy.dividing(ReplicaRule.Division.Even).withMinClusters(count).withMaxClusters(count);
         }
-        policy.weighting(CAPACITY, LATENCY, STORAGE, stability)
+        policy.withScoreWeights(CAPACITY_WEIGHT, LATENCY_WEIGHT, STORAGE_WEIGHT, stabilityWeight)
                 .withClientsAt(name(random.nextInt(clusters)), 70)
                 .withClientsAt(name(random.nextInt(clusters)), 30);
         long millicores = 100 + 50L * random.nextInt(39);
         long mebibytes = millicores * (1 + random.nextInt(6));
         var workload =
                 aDeployment("w%02d".formatted(number))
-                        .withReplicas(wanted.count() + random.nextInt(7))
+                        .withReplicas(spread.count() + random.nextInt(7))
                         .requesting(millicores + "m", mebibytes + "Mi");
         if (hasVolumes) {
             workload.withPrimaryOn(name(random.nextInt(clusters)));
         }
-        return workload.under(policy);
+        return workload.requestWith(policy);
     }
 
     private static FleetView fleet(
             int clusters, int regions, double cores, RandomGenerator random) {
-        List<Point> towns = new ArrayList<>();
+        List<Point> regionCenters = new ArrayList<>();
         for (int r = 0; r < regions; r++) {
-            towns.add(
+            regionCenters.add(
                     new Point(
-                            WIDTH_MILLIS * random.nextDouble(),
-                            WIDTH_MILLIS * random.nextDouble()));
+                            MAP_WIDTH_MILLIS * random.nextDouble(),
+                            MAP_WIDTH_MILLIS * random.nextDouble()));
         }
         List<Point> points = new ArrayList<>();
         int[] sizes = new int[clusters];
         int sum = 0;
         for (int c = 0; c < clusters; c++) {
-            Point town = towns.get(c % regions);
+            Point center = regionCenters.get(c % regions);
             points.add(
                     new Point(
-                            town.x() + 5 * random.nextDouble(),
-                            town.y() + 5 * random.nextDouble()));
+                            center.x() + 5 * random.nextDouble(),
+                            center.y() + 5 * random.nextDouble()));
             sizes[c] = 1 + random.nextInt(4);
             sum += sizes[c];
         }
-        List<ClusterFixture> members = new ArrayList<>();
+        List<MemberClusterFixture> members = new ArrayList<>();
         for (int c = 0; c < clusters; c++) {
             int nodes = (int) Math.max(1, Math.round(cores * sizes[c] / sum / NODE_CORES));
-            ClusterFixture member =
+            MemberClusterFixture member =
                     aCluster(name(c))
-                            .in("cloud-" + c % 3, "region-" + c % regions)
+                            .inRegion("cloud-" + c % 3, "region-" + c % regions)
                             .withNodes(nodes, NODE_CORES, NODE_GIBIBYTES);
             for (int to = 0; to < clusters; to++) {
                 if (to != c) {
-                    member.at(points.get(c).millisTo(points.get(to)), name(to));
+                    member.withLatency(points.get(c).millisTo(points.get(to)), name(to));
                 }
             }
             members.add(member);
@@ -183,7 +183,7 @@ public final class SeededFederation {
     /**
  * Returns the division of each workload, in the order of {@link #requests()}.
  */
-    public List<Places> places() {
-        return List.copyOf(places);
+    public List<Spread> spreads() {
+        return List.copyOf(spreads);
     }
 }

@@ -2,7 +2,7 @@ package dev.portolan.benchmarks.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.rebalance.Value;
+import dev.portolan.model.rebalance.ObjectiveValue;
 
 import org.junit.jupiter.api.Test;
 
@@ -12,34 +12,34 @@ import java.util.Comparator;
 import java.util.List;
 
 class OptimaTest {
-    private static final int CHECKED = 20;
-    private static final long STEPS = 100_000;
+    private static final int CHECKED_SEEDS = 20;
+    private static final long REBALANCE_STEPS = 100_000;
 
     @Test
-    void theSolverFindsTheKeptOptimaOfTheTwentyEasiestAgainAndNothingOfOursIsBelow()
+    void solverReproducesRecordedOptimaAndRebalancerNeverBeatsTheirBound()
             throws IOException {
-        List<Optimum> easiest =
-                Optimum.all().stream()
-                        .sorted(Comparator.comparingDouble(Optimum::seconds))
-                        .limit(CHECKED)
+        List<RecordedOptimum> easiest =
+                RecordedOptimum.loadAll().stream()
+                        .sorted(Comparator.comparingDouble(RecordedOptimum::seconds))
+                        .limit(CHECKED_SEEDS)
                         .toList();
-        assertThat(easiest).hasSize(CHECKED);
-        for (Optimum optimum : easiest) {
+        assertThat(easiest).hasSize(CHECKED_SEEDS);
+        for (RecordedOptimum optimum : easiest) {
             String seed = "seed " + optimum.seed();
             SeededFederation federation = SeededFederation.of(optimum.seed(), 0);
-            Quality quality = new Quality(federation);
+            PlacementQualityEvaluator evaluator = new PlacementQualityEvaluator(federation);
 
-            Solver.Solution solution =
-                    Solver.solve(federation, quality.objective(), Duration.ofSeconds(60))
+            MipPlacementSolver.Solution solution =
+                    MipPlacementSolver.solve(federation, evaluator.objective(), Duration.ofSeconds(60))
                             .orElseThrow(() -> new AssertionError(seed + " has no solution"));
-            Value solved = solution.value();
-            Value ours = quality.rebalance(quality.greedy(), STEPS).after();
+            ObjectiveValue solved = solution.value();
+            ObjectiveValue rebalanced = evaluator.rebalance(evaluator.placeGreedily(), REBALANCE_STEPS).after();
 
-            assertThat(solved.unplaced() + solved.broken()).as(seed).isZero();
+            assertThat(solved.unplaced() + solved.violations()).as(seed).isZero();
             assertThat(solved.cost())
                     .as(seed)
                     .isBetween(optimum.bound() - 0.01, optimum.cost() * 1.001);
-            assertThat(ours.isBetterThan(new Value(0, 0, optimum.bound() - 0.01)))
+            assertThat(rebalanced.isBetterThan(new ObjectiveValue(0, 0, optimum.bound() - 0.01)))
                     .as(seed)
                     .isFalse();
         }

@@ -2,7 +2,7 @@ package dev.portolan.benchmarks.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.rebalance.Value;
+import dev.portolan.model.rebalance.ObjectiveValue;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,25 +25,25 @@ class SolveOptima {
     private static final Path FILE =
             Path.of("src/main/resources/dev/portolan/benchmarks/placement/optima.tsv");
     private static final int SEEDS = 220;
-    private static final Duration LIMIT =
+    private static final Duration TIME_LIMIT =
             Duration.ofSeconds(Integer.getInteger("portolan.seconds", 60));
 
     @Test
-    void keepsWhatTheSolverFinds() throws IOException {
+    void recordsMissingOptima() throws IOException {
         List<String> comments = new ArrayList<>();
-        Map<Long, String> known = new TreeMap<>();
+        Map<Long, String> linesBySeed = new TreeMap<>();
         for (String line : Files.readAllLines(FILE)) {
             if (line.startsWith("#")) {
                 comments.add(line);
             } else {
-                known.put(Long.parseLong(line.substring(0, line.indexOf('\t'))), line);
+                linesBySeed.put(Long.parseLong(line.substring(0, line.indexOf('\t'))), line);
             }
         }
         for (long seed = 1; seed <= SEEDS; seed++) {
-            if (!known.containsKey(seed)) {
-                solve(seed).ifPresent(line -> known.put(line.seed(), line.text()));
+            if (!linesBySeed.containsKey(seed)) {
+                solve(seed).ifPresent(line -> linesBySeed.put(line.seed(), line.text()));
                 Files.write(
-                        FILE, Stream.concat(comments.stream(), known.values().stream()).toList());
+                        FILE, Stream.concat(comments.stream(), linesBySeed.values().stream()).toList());
             }
         }
     }
@@ -52,13 +52,13 @@ class SolveOptima {
 
     private static Optional<Line> solve(long seed) {
         SeededFederation federation = SeededFederation.of(seed, 0);
-        Quality quality = new Quality(federation);
-        long begin = System.nanoTime();
-        Optional<Solver.Solution> solution = Solver.solve(federation, quality.objective(), LIMIT);
-        double seconds = (System.nanoTime() - begin) / 1e9;
+        PlacementQualityEvaluator evaluator = new PlacementQualityEvaluator(federation);
+        long startNanos = System.nanoTime();
+        Optional<MipPlacementSolver.Solution> solution = MipPlacementSolver.solve(federation, evaluator.objective(), TIME_LIMIT);
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         return solution.map(found -> {
-            Value value = found.value();
-            assertThat(value.unplaced() + value.broken()).as("seed " + seed).isZero();
+            ObjectiveValue value = found.value();
+            assertThat(value.unplaced() + value.violations()).as("seed " + seed).isZero();
             return new Line(
                     seed,
                     String.format(

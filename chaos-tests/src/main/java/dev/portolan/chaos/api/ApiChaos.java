@@ -1,6 +1,6 @@
 package dev.portolan.chaos.api;
 
-import dev.portolan.chaos.control.Commit;
+import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.FuzzResults;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
         name = "api",
         description = "Fuzz the Kubernetes API with Jazzer; exit code 1 after a finding.")
 public final class ApiChaos implements Callable<Integer> {
-    private static final long PER_SEED = 250_000;
+    private static final long INPUTS_PER_SEED = 250_000;
     private static final int RANDOM_INPUTS = 2000;
 
     @Spec private CommandSpec spec;
@@ -49,7 +49,7 @@ public final class ApiChaos implements Callable<Integer> {
     private @Nullable Path replay;
 
     @Option(names = "--folder", description = "The directory for the corpus, logs and failing inputs.")
-    private Path folder = Path.of("chaos-tests", "target", "chaos", "api");
+    private Path directory = Path.of("chaos-tests", "target", "chaos", "api");
 
     private ApiChaos() {}
 
@@ -60,12 +60,12 @@ public final class ApiChaos implements Callable<Integer> {
             ApiFuzzTarget.fuzzerTestOneInput(Files.readAllBytes(replay));
             return 0;
         }
-        Files.createDirectories(folder.resolve("corpus"));
+        Files.createDirectories(directory.resolve("corpus"));
         var file = new FuzzResults(run.results(), "inputs", "covered edges", "seconds");
-        Set<Long> done = run.resumes() ? file.seeds() : Set.of();
-        String commit = Commit.name();
-        for (long seed = 1; (seed - 1) * PER_SEED < inputs && !run.isOutOfTime(); seed++) {
-            if (!done.contains(seed) && !passes(seed, file, commit)) {
+        Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
+        String commit = GitCommit.describe();
+        for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs && !run.isOutOfTime(); seed++) {
+            if (!passedSeeds.contains(seed) && !runSeed(seed, file, commit)) {
                 return 1;
             }
         }
@@ -75,14 +75,14 @@ public final class ApiChaos implements Callable<Integer> {
 /**
  * Fuzzes with one seed, records the result, and returns true if there was no finding.
  */
-    private boolean passes(long seed, FuzzResults file, String commit)
+    private boolean runSeed(long seed, FuzzResults file, String commit)
             throws IOException, InterruptedException {
-        long wanted = Math.min(PER_SEED, inputs - (seed - 1) * PER_SEED);
-        Path log = folder.resolve("seed-" + seed + ".log");
-        long start = System.nanoTime();
+        long plannedRuns = Math.min(INPUTS_PER_SEED, inputs - (seed - 1) * INPUTS_PER_SEED);
+        Path log = directory.resolve("seed-" + seed + ".log");
+        long startNanos = System.nanoTime();
         addRandomInputs(seed);
-        int exitCode = runJazzer(seed, wanted, log);
-        long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+        int exitCode = runJazzer(seed, plannedRuns, log);
+        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
         String output = Files.readString(log, StandardCharsets.ISO_8859_1);
         long executed = lastNumber(output, "number_of_executed_units: ");
         long edges = lastNumber(output, " cov: ");
@@ -91,10 +91,10 @@ public final class ApiChaos implements Callable<Integer> {
                         output.lines()
                                 .filter(line -> line.startsWith("== Java Exception"))
                                 .toList());
-        if (exitCode != 0 || executed < wanted) {
+        if (exitCode != 0 || executed < plannedRuns) {
             findings.add("Jazzer exited with code " + exitCode + " after " + executed + " inputs");
         }
-        file.add(seed, commit, findings, executed, edges, seconds);
+        file.append(seed, commit, findings, executed, edges, seconds);
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "seed=%d %s inputs=%d edges=%d seconds=%d log=%s%n",
@@ -112,7 +112,7 @@ public final class ApiChaos implements Callable<Integer> {
         byte[] input = new byte[128];
         for (int i = 0; i < RANDOM_INPUTS; i++) {
             random.nextBytes(input);
-            Files.write(folder.resolve("corpus").resolve("random-" + i), input);
+            Files.write(directory.resolve("corpus").resolve("random-" + i), input);
         }
     }
 
@@ -136,15 +136,15 @@ public final class ApiChaos implements Callable<Integer> {
                                 "--custom_hook_includes=" + ApiChaos.class.getName(),
                                 "--mutator_framework=false",
                                 "--keep_going=20",
-                                "--reproducer_path=" + folder,
-                                "-artifact_prefix=" + folder + "/",
+                                "--reproducer_path=" + directory,
+                                "-artifact_prefix=" + directory + "/",
                                 "-seed=" + seed,
                                 "-runs=" + runs,
                                 "-timeout=30",
                                 "-max_len=256",
                                 "-reduce_inputs=0",
                                 "-print_final_stats=1",
-                                folder.resolve("corpus").toString())
+                                directory.resolve("corpus").toString())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();

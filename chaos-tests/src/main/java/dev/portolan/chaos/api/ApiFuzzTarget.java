@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.InProcessApi;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.Failure;
-import dev.portolan.api.kube.protocol.Rendering;
-import dev.portolan.api.kube.verb.Bodies;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -35,14 +35,14 @@ public final class ApiFuzzTarget {
     private static final int MAX_REQUESTS = 3;
     private static final ApiFuzzTarget INSTANCE = new ApiFuzzTarget();
 
-    private final MemoryStore store = new MemoryStore(16);
-    private final List<Subject> subjects = new ArrayList<>();
+    private final InMemoryStore store = new InMemoryStore(16);
+    private final List<FuzzedKind> targets = new ArrayList<>();
     private final KubernetesApi api;
 
     /**
  * A kind under test, the object that requests are derived from, and the stored objects to restore after each input.
  */
-    private record Subject(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
+    private record FuzzedKind(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
 
     private ApiFuzzTarget() {
         api = InProcessApi.over(store, Instant.parse("2026-05-01T12:00:00Z"), true);
@@ -52,7 +52,7 @@ public final class ApiFuzzTarget {
     public static void fuzzerInitialize() throws IOException {
         try (InputStream file =
                 Objects.requireNonNull(ApiFuzzTarget.class.getResourceAsStream("samples.yaml"))) {
-            ObjectNode samples = Bodies.yamlObject(file.readAllBytes());
+            ObjectNode samples = RequestBodyParser.parseYamlObject(file.readAllBytes());
             KindRegistry.federation()
                     .kinds()
                     .forEach(kind -> INSTANCE.add(kind, samples.path(kind.kind())));
@@ -64,40 +64,40 @@ public final class ApiFuzzTarget {
         INSTANCE.run(new FuzzChoices(input));
     }
 
-    private void add(ServedKind kind, JsonNode given) {
+    private void add(ServedKind kind, JsonNode providedSample) {
         var sample =
                 (ObjectNode)
-                        (given.isObject()
-                                ? given
+                        (providedSample.isObject()
+                                ? providedSample
                                 : new ObjectMutator(new FuzzChoices(new byte[0]))
                                         .generate(kind.schema()));
         sample.putObject("metadata").put("name", "a");
-        Answer created =
+        ApiResponse created =
                 api.handle(
-                        RequestGenerator.plain(
-                                kind, "POST", RequestGenerator.JSON, Rendering.bytes(sample)));
-        if (given.isObject() && created instanceof Answer.Whole whole && whole.code() != 201) {
+                        RequestGenerator.wellFormed(
+                                kind, "POST", RequestGenerator.JSON, ResponseJson.toBytes(sample)));
+        if (providedSample.isObject() && created instanceof ApiResponse.Buffered buffered && buffered.code() != 201) {
             throw new IllegalStateException(
-                    "the API rejected a sample: " + new String(whole.body(), StandardCharsets.UTF_8));
+                    "the API rejected a sample: " + new String(buffered.body(), StandardCharsets.UTF_8));
         }
         // Kinds with a sample are chosen four times as often.
-        subjects.addAll(
+        targets.addAll(
                 Collections.nCopies(
-                        given.isObject() ? 4 : 1, new Subject(kind, sample, stored(kind))));
+                        providedSample.isObject() ? 4 : 1, new FuzzedKind(kind, sample, listStored(kind))));
     }
 
-    private void run(FuzzChoices choose) {
-        Subject subject = choose.of(subjects);
-        var requests = new RequestGenerator(choose, subject.kind(), subject.sample());
+    private void run(FuzzChoices choices) {
+        FuzzedKind target = choices.pick(targets);
+        var requests = new RequestGenerator(choices, target.kind(), target.sample());
         Revision start = store.revision();
         try {
             int sent = 0;
             do {
-                check(subject.kind(), requests.next());
-            } while (++sent < MAX_REQUESTS && choose.oneIn(3));
+                check(target.kind(), requests.next());
+            } while (++sent < MAX_REQUESTS && choices.oneIn(3));
         } finally {
             if (!store.revision().equals(start)) {
-                restore(subject);
+                restore(target);
             }
         }
     }
@@ -116,33 +116,33 @@ public final class ApiFuzzTarget {
                 || request.parameter("dryRun").isPresent()) {
             throw finding("an unexpected store change with status " + code, request);
         }
-        if (send(RequestGenerator.plain(kind, "GET", RequestGenerator.TABLE, new byte[0])) != 200) {
+        if (send(RequestGenerator.wellFormed(kind, "GET", RequestGenerator.TABLE, new byte[0])) != 200) {
             throw finding("a failed list request", request);
         }
     }
 
     private int send(ApiRequest request) {
-        Answer answer = api.handle(request);
-        if (answer instanceof Answer.Chunked list) {
-            list.parts().forEachRemaining(_ -> {});
+        ApiResponse response = api.handle(request);
+        if (response instanceof ApiResponse.Chunked list) {
+            list.chunks().forEachRemaining(_ -> {});
         }
-        return answer instanceof Answer.Whole whole ? whole.code() : 200;
+        return response instanceof ApiResponse.Buffered buffered ? buffered.code() : 200;
     }
 
-    private void restore(Subject subject) {
-        stored(subject.kind())
+    private void restore(FuzzedKind target) {
+        listStored(target.kind())
                 .forEach(object -> store.write(Write.delete(object.key(), object.revision())));
-        subject.baseline()
+        target.baseline()
                 .forEach(object -> store.write(Write.create(object.key(), object.content())));
     }
 
-    private List<StoredObject> stored(ServedKind kind) {
-        return store.list(kind.type(), Namespace.NONE, ReadLevel.LOCAL).items();
+    private List<StoredObject> listStored(ServedKind kind) {
+        return store.list(kind.type(), Namespace.NONE, ReadConsistency.LOCAL).items();
     }
 
     private static AssertionError finding(String problem, ApiRequest request) {
         return new AssertionError(
-                Failure.abbreviate(
+                FailureStatus.abbreviate(
                         "%s after %s %s %s (%s) %s"
                                 .formatted(
                                         problem,

@@ -95,36 +95,36 @@ final class FuzzChoices {
     }
 
     /** Returns a number from 0 to {@code bound - 1}. */
-    int below(int bound) {
-        return (bound > 256 ? next() << 8 | next() : next()) % bound;
+    int nextInt(int bound) {
+        return (bound > 256 ? nextByte() << 8 | nextByte() : nextByte()) % bound;
     }
 
     boolean oneIn(int count) {
-        return below(count) == count - 1;
+        return nextInt(count) == count - 1;
     }
 
-    <T> T of(List<T> options) {
-        return options.get(below(options.size()));
+    <T> T pick(List<T> options) {
+        return options.get(nextInt(options.size()));
     }
 
     byte[] bytes(int maxLength) {
-        byte[] bytes = new byte[below(maxLength + 1)];
+        byte[] bytes = new byte[nextInt(maxLength + 1)];
         for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = (byte) next();
+            bytes[i] = (byte) nextByte();
         }
         return bytes;
     }
 
     String text() {
-        return switch (below(16)) {
-            case 10, 11, 12 -> of(WORDS) + text();
+        return switch (nextInt(16)) {
+            case 10, 11, 12 -> pick(WORDS) + text();
             case 13 -> new String(bytes(16), StandardCharsets.UTF_8);
-            case 14 -> (of(WORDS) + of(WORDS)).repeat(1 << below(13));
-            default -> of(WORDS);
+            case 14 -> (pick(WORDS) + pick(WORDS)).repeat(1 << nextInt(13));
+            default -> pick(WORDS);
         };
     }
 
-    private int next() {
+    private int nextByte() {
         return hasMore() ? Byte.toUnsignedInt(input[position++]) : 0;
     }
 }

@@ -33,52 +33,52 @@ final class ObjectMutator {
                     "1e999999999",
                     "99999999999999999999");
 
-    private final FuzzChoices choose;
+    private final FuzzChoices choices;
 
-    ObjectMutator(FuzzChoices choose) {
-        this.choose = choose;
+    ObjectMutator(FuzzChoices choices) {
+        this.choices = choices;
     }
 
     /** Returns a value with its required fields, or sometimes one of another type. */
     JsonNode generate(Schema schema) {
-        return switch (choose.oneIn(23) ? ANY : schema.resolved()) {
-            case Schema.Structure structure -> {
+        return switch (choices.oneIn(23) ? ANY : schema.resolved()) {
+            case Schema.ObjectSchema objectSchema -> {
                 ObjectNode object = NODES.objectNode();
-                structure
+                objectSchema
                         .required()
                         .forEach(name ->
-                                object.set(name, generate(structure.field(name).orElse(ANY))));
-                while (choose.oneIn(2)) {
-                    mutate(structure, object);
+                                object.set(name, generate(objectSchema.field(name).orElse(ANY))));
+                while (choices.oneIn(2)) {
+                    mutate(objectSchema, object);
                 }
                 yield object;
             }
-            case Schema.Sequence list -> NODES.arrayNode().add(generate(list.items()));
+            case Schema.ArraySchema list -> NODES.arrayNode().add(generate(list.items()));
             case Schema.Scalar scalar -> scalar(scalar);
-            default -> anything();
+            default -> anyValue();
         };
     }
 
     /** Makes one change somewhere in an object. */
     void mutate(Schema schema, ObjectNode object) {
-        Schema.Structure structure =
-                schema.resolved() instanceof Schema.Structure known
+        Schema.ObjectSchema objectSchema =
+                schema.resolved() instanceof Schema.ObjectSchema known
                         ? known
-                        : Schema.Structure.map(ANY, false);
+                        : Schema.ObjectSchema.map(ANY, false);
         List<String> names =
-                choose.oneIn(2) ? names(object) : List.copyOf(structure.fields().keySet());
-        String name = names.isEmpty() ? choose.text() : choose.of(names);
-        Schema field = structure.field(name).orElse(ANY);
-        switch (choose.below(16)) {
+                choices.oneIn(2) ? fieldNames(object) : List.copyOf(objectSchema.fields().keySet());
+        String name = names.isEmpty() ? choices.text() : choices.pick(names);
+        Schema field = objectSchema.field(name).orElse(ANY);
+        switch (choices.nextInt(16)) {
             case 11 -> object.remove(name);
             case 12 -> object.set(name, generate(field));
             case 13 ->
                     object.set(
-                            choose.of(List.of("$setElementOrder/", "$deleteFromPrimitiveList/"))
+                            choices.pick(List.of("$setElementOrder/", "$deleteFromPrimitiveList/"))
                                     + name,
                             generate(field));
-            case 14 -> object.set(choose.of(List.of("$patch", "$retainKeys")), anything());
-            default -> object.set(name, changed(field, object.path(name)));
+            case 14 -> object.set(choices.pick(List.of("$patch", "$retainKeys")), anyValue());
+            default -> object.set(name, mutateValue(field, object.path(name)));
         }
     }
 
@@ -86,40 +86,40 @@ final class ObjectMutator {
  * Returns a JSON pointer that usually resolves within the value.
  */
     String pointer(JsonNode value) {
-        if (value.isEmpty() || choose.oneIn(5)) {
-            return choose.oneIn(3) ? "/" + choose.text() : "";
+        if (value.isEmpty() || choices.oneIn(5)) {
+            return choices.oneIn(3) ? "/" + choices.text() : "";
         }
         if (value.isArray()) {
-            int index = choose.below(value.size());
+            int index = choices.nextInt(value.size());
             return "/" + index + pointer(value.get(index));
         }
-        String name = choose.of(names(value));
+        String name = choices.pick(fieldNames(value));
         return "/" + name + pointer(value.get(name));
     }
 
-    JsonNode anything() {
-        return switch (choose.below(8)) {
+    JsonNode anyValue() {
+        return switch (choices.nextInt(8)) {
             case 1 -> number();
             case 2 -> NODES.nullNode();
             case 3 -> NODES.objectNode();
             case 4 -> NODES.arrayNode();
-            case 5 -> NODES.objectNode().set(choose.text(), anything());
-            case 6 -> NODES.arrayNode().add(anything()).add(anything());
-            default -> NODES.textNode(choose.text());
+            case 5 -> NODES.objectNode().set(choices.text(), anyValue());
+            case 6 -> NODES.arrayNode().add(anyValue()).add(anyValue());
+            default -> NODES.textNode(choices.text());
         };
     }
 
-    private JsonNode changed(Schema schema, JsonNode value) {
+    private JsonNode mutateValue(Schema schema, JsonNode value) {
         if (value instanceof ObjectNode object) {
             mutate(schema, object);
             return object;
         }
-        if (value instanceof ArrayNode array && schema.resolved() instanceof Schema.Sequence list) {
-            int index = choose.below(array.size() + 1);
+        if (value instanceof ArrayNode array && schema.resolved() instanceof Schema.ArraySchema list) {
+            int index = choices.nextInt(array.size() + 1);
             if (index == array.size()) {
-                return array.insert(choose.below(index + 1), generate(list.items()));
+                return array.insert(choices.nextInt(index + 1), generate(list.items()));
             }
-            array.set(index, changed(list.items(), array.get(index)));
+            array.set(index, mutateValue(list.items(), array.get(index)));
             return array;
         }
         return generate(schema);
@@ -129,21 +129,21 @@ final class ObjectMutator {
         return switch (scalar.type()) {
             case STRING ->
                     NODES.textNode(
-                            scalar.allowed().isEmpty()
-                                    ? choose.text()
-                                    : choose.of(scalar.allowed()));
+                            scalar.enumValues().isEmpty()
+                                    ? choices.text()
+                                    : choices.pick(scalar.enumValues()));
             case INTEGER, NUMBER -> number();
-            case BOOLEAN -> NODES.booleanNode(choose.oneIn(2));
+            case BOOLEAN -> NODES.booleanNode(choices.oneIn(2));
             case INT_OR_STRING, QUANTITY ->
-                    choose.oneIn(2) ? NODES.textNode(choose.text()) : number();
+                    choices.oneIn(2) ? NODES.textNode(choices.text()) : number();
         };
     }
 
     private JsonNode number() {
-        return NODES.rawValueNode(new RawValue(choose.of(NUMBERS)));
+        return NODES.rawValueNode(new RawValue(choices.pick(NUMBERS)));
     }
 
-    private static List<String> names(JsonNode object) {
+    private static List<String> fieldNames(JsonNode object) {
         return object.properties().stream().map(Map.Entry::getKey).toList();
     }
 }

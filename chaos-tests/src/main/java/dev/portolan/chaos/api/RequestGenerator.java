@@ -7,9 +7,9 @@ import com.google.protobuf.UnknownFieldSet;
 
 import dev.portolan.api.kube.protobuf.ProtobufBody;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import java.util.Map;
 final class RequestGenerator {
     static final String JSON = "application/json";
     static final String TABLE = JSON + ";as=Table;v=v1;g=meta.k8s.io";
-    private static final Identity CALLER = Identity.administrator("fuzzer");
+    private static final UserIdentity CALLER = UserIdentity.administrator("fuzzer");
     private static final List<String> PARAMETERS =
             List.of(
                     "labelSelector",
@@ -37,27 +37,27 @@ final class RequestGenerator {
                     "timeoutSeconds",
                     "sendInitialEvents");
 
-    private final FuzzChoices choose;
+    private final FuzzChoices choices;
     private final ObjectMutator mutator;
     private final ServedKind kind;
     private final ObjectNode sample;
 
-    RequestGenerator(FuzzChoices choose, ServedKind kind, ObjectNode sample) {
-        this.choose = choose;
-        this.mutator = new ObjectMutator(choose);
+    RequestGenerator(FuzzChoices choices, ServedKind kind, ObjectNode sample) {
+        this.choices = choices;
+        this.mutator = new ObjectMutator(choices);
         this.kind = kind;
         this.sample = sample;
     }
 
     /** Returns a well-formed request on the kind's collection. */
-    static ApiRequest plain(ServedKind kind, String method, String accept, byte[] body) {
+    static ApiRequest wellFormed(ServedKind kind, String method, String accept, byte[] body) {
         return new ApiRequest(method, collection(kind), Map.of(), accept, JSON, "", body, CALLER);
     }
 
     ApiRequest next() {
-        String object = choose.of(List.of("/a", "/a", "/a", "/a", "/a", "/a/status", "/a/scale"));
-        return switch (choose.below(11)) {
-            case 0 -> request("GET", choose.oneIn(4) ? object : "", JSON, new byte[0]);
+        String object = choices.pick(List.of("/a", "/a", "/a", "/a", "/a", "/a/status", "/a/scale"));
+        return switch (choices.nextInt(11)) {
+            case 0 -> request("GET", choices.oneIn(4) ? object : "", JSON, new byte[0]);
             case 1 -> request("POST", "", JSON, body("b"));
             case 2 -> request("PUT", object, JSON, body("a"));
             case 3 -> request("PATCH", object, "application/merge-patch+json", body("a"));
@@ -67,25 +67,25 @@ final class RequestGenerator {
             case 7 ->
                     request(
                             "DELETE",
-                            choose.oneIn(2) ? object : "",
+                            choices.oneIn(2) ? object : "",
                             JSON,
-                            choose.oneIn(2) ? Rendering.bytes(mutator.anything()) : new byte[0]);
+                            choices.oneIn(2) ? ResponseJson.toBytes(mutator.anyValue()) : new byte[0]);
             case 8 -> request("POST", "", "application/yaml", yaml());
             case 9 -> request("POST", "", ProtobufBody.MEDIA_TYPE, protobuf());
             default ->
-                    request("PATCH", "/" + choose.text(), "application/apply-patch+yaml", body(""));
+                    request("PATCH", "/" + choices.text(), "application/apply-patch+yaml", body(""));
         };
     }
 
     private ApiRequest request(String method, String suffix, String contentType, byte[] body) {
         Map<String, List<String>> query = new HashMap<>(Map.of("fieldManager", List.of("a")));
-        while (choose.oneIn(method.equals("GET") ? 2 : 5)) {
-            query.put(choose.of(PARAMETERS), List.of(choose.text()));
+        while (choices.oneIn(method.equals("GET") ? 2 : 5)) {
+            query.put(choices.pick(PARAMETERS), List.of(choices.text()));
         }
-        while (body.length > 0 && choose.oneIn(13)) {
-            body[choose.below(body.length)] = (byte) choose.below(256);
+        while (body.length > 0 && choices.oneIn(13)) {
+            body[choices.nextInt(body.length)] = (byte) choices.nextInt(256);
         }
-        String accept = choose.oneIn(19) ? choose.text() : choose.of(List.of(JSON, TABLE));
+        String accept = choices.oneIn(19) ? choices.text() : choices.pick(List.of(JSON, TABLE));
         return new ApiRequest(
                 method, collection(kind) + suffix, query, accept, contentType, "", body, CALLER);
     }
@@ -100,15 +100,15 @@ final class RequestGenerator {
     private byte[] body(String name) {
         ObjectNode object = sample.deepCopy();
         object.putObject("metadata").put("name", name);
-        for (int changes = choose.below(5); changes > 0; changes--) {
+        for (int changes = choices.nextInt(5); changes > 0; changes--) {
             mutator.mutate(kind.schema(), object);
         }
-        return Rendering.bytes(object);
+        return ResponseJson.toBytes(object);
     }
 
     private byte[] yaml() {
         String prefix =
-                choose.of(
+                choices.pick(
                         List.of(
                                 "",
                                 "&a ",
@@ -124,7 +124,7 @@ final class RequestGenerator {
                                 "\n- ",
                                 "\n? ",
                                 "\n---\n"));
-        return ("metadata: {name: b}\nspec: " + prefix + choose.text())
+        return ("metadata: {name: b}\nspec: " + prefix + choices.text())
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -134,12 +134,12 @@ final class RequestGenerator {
             patch.addObject()
                     .put(
                             "op",
-                            choose.of(List.of("add", "remove", "replace", "move", "copy", "test")))
+                            choices.pick(List.of("add", "remove", "replace", "move", "copy", "test")))
                     .put("path", mutator.pointer(sample))
                     .put("from", mutator.pointer(sample))
-                    .set("value", mutator.anything());
-        } while (choose.oneIn(2));
-        return Rendering.bytes(patch);
+                    .set("value", mutator.anyValue());
+        } while (choices.oneIn(2));
+        return ResponseJson.toBytes(patch);
     }
 
     private byte[] protobuf() {
@@ -154,13 +154,13 @@ final class RequestGenerator {
     }
 
     private ByteString message() {
-        int number = 1 + choose.below(choose.oneIn(2) ? 20 : 3);
-        return switch (choose.below(5)) {
-            case 0 -> ByteString.copyFrom(choose.bytes(8));
+        int number = 1 + choices.nextInt(choices.oneIn(2) ? 20 : 3);
+        return switch (choices.nextInt(5)) {
+            case 0 -> ByteString.copyFrom(choices.bytes(8));
             case 1 ->
                     field(
                             number,
-                            UnknownFieldSet.Field.newBuilder().addVarint(1L << choose.below(64)));
+                            UnknownFieldSet.Field.newBuilder().addVarint(1L << choices.nextInt(64)));
             case 2 -> message().concat(message());
             default -> field(number, message());
         };

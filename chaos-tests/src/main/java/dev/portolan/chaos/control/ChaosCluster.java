@@ -1,9 +1,9 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.control.process.ControlProcess;
-import dev.portolan.chaos.disk.Disk;
+import dev.portolan.chaos.disk.FaultyDisk;
 import dev.portolan.chaos.disk.PreloadLibrary;
-import dev.portolan.control.Engine;
+import dev.portolan.control.LogEngine;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,65 +24,65 @@ import java.util.stream.Stream;
 /**
  * A control cluster of real processes whose disks and network the test controls. Nodes are numbered from 1: three bootstrap the cluster, and a fourth can join. All files are under one directory.
  * 
- * <p>Not thread-safe, except for {@link #anyDoor}.
+ * <p>Not thread-safe, except for {@link #randomClientAddress}.
  */
 final class ChaosCluster implements AutoCloseable {
-    static final List<Integer> FOUNDERS = List.of(1, 2, 3);
+    static final List<Integer> INITIAL_NODES = List.of(1, 2, 3);
 
     /**
  * All node numbers, including the spare that can join later.
  */
-    static final List<Integer> PLACES = List.of(1, 2, 3, 4);
+    static final List<Integer> ALL_NODES = List.of(1, 2, 3, 4);
 
-    private static final Duration ASKING = Duration.ofSeconds(2);
-    private static final Duration READING = Duration.ofMinutes(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STATE_READ_TIMEOUT = Duration.ofMinutes(1);
 
     /**
  * The value of a key on one node, and the revision that wrote it.
  */
-    record Stored(long revision, String value) {}
+    record StoredValue(long revision, String value) {}
 
-    private final Path folder;
-    private final Engine engine;
-    private final Map<Integer, NodeProcess> processes = new HashMap<>();
-    private final Map<Integer, Disk> disks = new HashMap<>();
+    private final Path rootDirectory;
+    private final LogEngine engine;
+    private final Map<Integer, ChaosNodeProcess> processes = new HashMap<>();
+    private final Map<Integer, FaultyDisk> disks = new HashMap<>();
     private final Set<Integer> joining = new HashSet<>();
-    private final Network network;
+    private final ChaosNetwork network;
 
     /**
  * The current membership. The list is immutable, because client threads read it.
  */
-    private volatile List<Integer> nodes = FOUNDERS;
+    private volatile List<Integer> nodes = INITIAL_NODES;
 
     /**
  * Prepares the nodes without starting them.
  * @param network closed together with the cluster
  * @param library the fault injection library, or empty for ordinary disks
  */
-    ChaosCluster(Path folder, Engine engine, Network network, Optional<PreloadLibrary> library)
+    ChaosCluster(Path rootDirectory, LogEngine engine, ChaosNetwork network, Optional<PreloadLibrary> library)
             throws IOException {
-        this.folder = folder;
+        this.rootDirectory = rootDirectory;
         this.engine = engine;
         this.network = network;
-        var _ = ControlProcess.authority(folder.resolve("pki"));
-        for (int node : PLACES) {
+        var _ = ControlProcess.certificateAuthority(rootDirectory.resolve("pki"));
+        for (int node : ALL_NODES) {
             Map<String, String> environment = Map.of();
             if (library.isPresent()) {
-                Disk disk =
-                        Disk.create(library.get(), directory(node), folder.resolve("side-" + node));
+                FaultyDisk disk =
+                        FaultyDisk.create(library.get(), dataDirectory(node), rootDirectory.resolve("side-" + node));
                 disks.put(node, disk);
                 environment = disk.environment();
             }
             processes.put(
                     node,
-                    new NodeProcess(
-                            network.launcher(node),
+                    new ChaosNodeProcess(
+                            network.commandPrefix(node),
                             environment,
-                            folder.resolve("node-" + node + ".log")));
+                            rootDirectory.resolve("node-" + node + ".log")));
         }
     }
 
-    Engine engine() {
+    LogEngine engine() {
         return engine;
     }
 
@@ -93,11 +93,11 @@ final class ChaosCluster implements AutoCloseable {
         return nodes;
     }
 
-    void belongs(int node, boolean does) {
+    void setMembership(int node, boolean isMember) {
         nodes =
                 Stream.concat(
-                                nodes.stream().filter(one -> one != node),
-                                does ? Stream.of(node) : Stream.empty())
+                                nodes.stream().filter(other -> other != node),
+                                isMember ? Stream.of(node) : Stream.empty())
                         .sorted()
                         .toList();
     }
@@ -105,36 +105,36 @@ final class ChaosCluster implements AutoCloseable {
     /**
  * Returns the client address of a random node in the current membership. Thread-safe.
  */
-    Network.Address anyDoor(RandomGenerator random) {
-        List<Integer> now = nodes;
-        return door(now.get(random.nextInt(now.size())));
+    ChaosNetwork.Address randomClientAddress(RandomGenerator random) {
+        List<Integer> current = nodes;
+        return clientAddress(current.get(random.nextInt(current.size())));
     }
 
     static String name(int node) {
         return "node-" + node;
     }
 
-    Path directory(int node) {
-        return folder.resolve(name(node));
+    Path dataDirectory(int node) {
+        return rootDirectory.resolve(name(node));
     }
 
-    Network.Address door(int node) {
-        return network.door(node);
+    ChaosNetwork.Address clientAddress(int node) {
+        return network.clientAddress(node);
     }
 
-    NodeProcess process(int node) {
-        return of(processes, node);
+    ChaosNodeProcess process(int node) {
+        return getRequired(processes, node);
     }
 
-    Disk disk(int node) {
-        return of(disks, node);
+    FaultyDisk disk(int node) {
+        return getRequired(disks, node);
     }
 
-    boolean hasDisks() {
+    boolean hasFaultyDisks() {
         return !disks.isEmpty();
     }
 
-    Network network() {
+    ChaosNetwork network() {
         return network;
     }
 
@@ -160,8 +160,8 @@ final class ChaosCluster implements AutoCloseable {
  * Deletes a node's data without changing the membership. The node must not be running.
  */
     void wipe(int node) throws IOException {
-        Files.createDirectories(directory(node));
-        Folders.clear(directory(node));
+        Files.createDirectories(dataDirectory(node));
+        DirectoryTrees.clear(dataDirectory(node));
     }
 
     /**
@@ -176,12 +176,12 @@ final class ChaosCluster implements AutoCloseable {
  * Returns the revision and checksum of a node's state, or empty if the node does not respond.
  */
     Optional<String> status(int node) {
-        return ask(node, "status", READING);
+        return tryCall(node, "status", STATE_READ_TIMEOUT);
     }
 
-    private Optional<String> ask(int node, String request, Duration patience) {
-        try (DoorClient client = new DoorClient(door(node), patience)) {
-            return Optional.of(String.join(" ", client.ask(request)));
+    private Optional<String> tryCall(int node, String request, Duration timeout) {
+        try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), timeout)) {
+            return Optional.of(String.join(" ", client.call(request)));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -192,74 +192,74 @@ final class ChaosCluster implements AutoCloseable {
  */
     OptionalInt leader(List<Integer> candidates) {
         int leader = 0;
-        long highest = 0;
+        long highestTerm = 0;
         for (int node : candidates) {
-            long term = ask(node, "term", ASKING).map(Long::parseLong).orElse(0L);
-            if (term > highest) {
+            long term = tryCall(node, "term", REQUEST_TIMEOUT).map(Long::parseLong).orElse(0L);
+            if (term > highestTerm) {
                 leader = node;
-                highest = term;
+                highestTerm = term;
             }
         }
-        return highest == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
+        return highestTerm == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 
     /**
  * Waits until one of the candidates claims leadership, and returns it.
  */
-    int awaitLeader(List<Integer> candidates, Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        while (System.nanoTime() < end) {
+    int awaitLeader(List<Integer> candidates, Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() < deadlineNanos) {
             OptionalInt leader = leader(candidates);
             if (leader.isPresent()) {
                 return leader.getAsInt();
             }
             Thread.sleep(50);
         }
-        throw new StuckException("none of the nodes " + candidates + " became leader within " + patience);
+        throw new ClusterStuckException("none of the nodes " + candidates + " became leader within " + timeout);
     }
 
     /**
  * Waits until a node has applied every acknowledged write.
  */
-    void awaitReady(int node, Duration patience) throws IOException, InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        String last = "no request was sent";
-        while (System.nanoTime() < end) {
+    void awaitReady(int node, Duration timeout) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        String lastResponse = "no request was sent";
+        while (System.nanoTime() < deadlineNanos) {
             if (!process(node).isRunning()) {
-                throw new StuckException(
-                        "node " + node + " exited unexpectedly: " + process(node).awaitEnd(Duration.ZERO).orElse("it was never started"));
+                throw new ClusterStuckException(
+                        "node " + node + " exited unexpectedly: " + process(node).awaitExit(Duration.ZERO).orElse("it was never started"));
             }
-            try (DoorClient client = new DoorClient(door(node), ASKING.multipliedBy(2))) {
-                last = client.ask("ready " + ASKING.toMillis()).getFirst();
-                if (last.equals("ready")) {
+            try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), REQUEST_TIMEOUT.multipliedBy(2))) {
+                lastResponse = client.call("ready " + REQUEST_TIMEOUT.toMillis()).getFirst();
+                if (lastResponse.equals("ready")) {
                     return;
                 }
             } catch (IOException e) {
-                last = e.toString();
+                lastResponse = e.toString();
             }
             Thread.sleep(50);
         }
-        throw new StuckException(
-                "node " + node + " is not ready after " + patience + " (" + last + ")");
+        throw new ClusterStuckException(
+                "node " + node + " is not ready after " + timeout + " (" + lastResponse + ")");
     }
 
     /**
  * Returns all values in a node's local state, by key.
  */
-    Map<String, Stored> contents(int node) throws IOException {
-        Map<String, Stored> found = new HashMap<>();
-        try (DoorClient client = new DoorClient(door(node), READING)) {
-            for (String line : client.askForLines("dump")) {
+    Map<String, StoredValue> contents(int node) throws IOException {
+        Map<String, StoredValue> valuesByKey = new HashMap<>();
+        try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), STATE_READ_TIMEOUT)) {
+            for (String line : client.callForLines("dump")) {
                 String[] words = line.split(" ");
-                found.put(words[0], new Stored(Long.parseLong(words[1]), words[2]));
+                valuesByKey.put(words[0], new StoredValue(Long.parseLong(words[1]), words[2]));
             }
         }
-        return found;
+        return valuesByKey;
     }
 
     @Override
     public void close() throws IOException, InterruptedException {
-        for (NodeProcess process : processes.values()) {
+        for (ChaosNodeProcess process : processes.values()) {
             process.close();
         }
         network.close();
@@ -267,33 +267,33 @@ final class ChaosCluster implements AutoCloseable {
 
     private List<String> arguments(int node) {
         boolean joins = joining.contains(node);
-        List<Integer> known = joins ? PLACES : FOUNDERS;
-        boolean isTold = engine == Engine.PORTOLAN;
+        List<Integer> configuredPeers = joins ? ALL_NODES : INITIAL_NODES;
+        boolean supportsRoutes = engine == LogEngine.PORTOLAN;
         return List.of(
                 name(node),
-                directory(node).toString(),
-                word(network.door(node)),
+                dataDirectory(node).toString(),
+                formatAddress(network.clientAddress(node)),
                 engine.name(),
                 joins ? "join" : "found",
-                peers(known, peer -> isTold ? network.own(peer) : reached(node, peer)),
-                isTold ? peers(PLACES, peer -> reached(node, peer)) : "");
+                formatPeers(configuredPeers, peer -> supportsRoutes ? network.raftAddress(peer) : dialAddress(node, peer)),
+                supportsRoutes ? formatPeers(ALL_NODES, peer -> dialAddress(node, peer)) : "");
     }
 
-    private Network.Address reached(int from, int to) {
-        return from == to ? network.own(from) : network.peer(from, to);
+    private ChaosNetwork.Address dialAddress(int from, int to) {
+        return from == to ? network.raftAddress(from) : network.peerAddress(from, to);
     }
 
-    private static String peers(List<Integer> nodes, IntFunction<Network.Address> where) {
+    private static String formatPeers(List<Integer> nodes, IntFunction<ChaosNetwork.Address> addressOf) {
         return nodes.stream()
-                .map(node -> name(node) + "=" + word(where.apply(node)))
+                .map(node -> name(node) + "=" + formatAddress(addressOf.apply(node)))
                 .collect(Collectors.joining(","));
     }
 
-    private static String word(Network.Address address) {
+    private static String formatAddress(ChaosNetwork.Address address) {
         return address.host() + ":" + address.port();
     }
 
-    private static <V> V of(Map<Integer, V> map, int node) {
+    private static <V> V getRequired(Map<Integer, V> map, int node) {
         V value = map.get(node);
         if (value == null) {
             throw new IllegalArgumentException("no such process or faulty disk for node " + node);

@@ -2,7 +2,7 @@ package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
-import dev.portolan.control.Engine;
+import dev.portolan.control.LogEngine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,29 +40,29 @@ public final class ControlChaos implements Callable<Integer> {
     /**
  * The faults that consecutive seeds cycle through. A release requires ten cycles: 40 power cuts, 40 deposed leaders, and 10 rounds of every other kind.
  */
-    private static final List<Kind> CYCLE =
+    private static final List<FaultKind> CYCLE =
             List.of(
-                    Kind.POWER_CUT,
-                    Kind.KILL,
-                    Kind.DEPOSED_BY_PARTITION,
-                    Kind.PARTITION,
-                    Kind.PAUSE,
-                    Kind.POWER_CUT_LEADER_LAST,
-                    Kind.WIPE,
-                    Kind.DEPOSED_BY_PAUSE,
-                    Kind.SLOW_DISK,
-                    Kind.LAG,
-                    Kind.POWER_CUT,
-                    Kind.FULL_DISK,
-                    Kind.DEPOSED_BY_PARTITION,
-                    Kind.SYNC_ERROR,
-                    Kind.KILL_ALL,
-                    Kind.POWER_CUT_LEADER_LAST,
-                    Kind.ROLLING_RESTART,
-                    Kind.DEPOSED_BY_PAUSE,
-                    Kind.BIT_FLIP,
-                    Kind.CLOCK_JUMP,
-                    Kind.MEMBERSHIP);
+                    FaultKind.POWER_CUT,
+                    FaultKind.KILL,
+                    FaultKind.DEPOSED_BY_PARTITION,
+                    FaultKind.PARTITION,
+                    FaultKind.PAUSE,
+                    FaultKind.POWER_CUT_LEADER_LAST,
+                    FaultKind.WIPE,
+                    FaultKind.DEPOSED_BY_PAUSE,
+                    FaultKind.SLOW_DISK,
+                    FaultKind.LAG,
+                    FaultKind.POWER_CUT,
+                    FaultKind.FULL_DISK,
+                    FaultKind.DEPOSED_BY_PARTITION,
+                    FaultKind.SYNC_ERROR,
+                    FaultKind.KILL_ALL,
+                    FaultKind.POWER_CUT_LEADER_LAST,
+                    FaultKind.ROLLING_RESTART,
+                    FaultKind.DEPOSED_BY_PAUSE,
+                    FaultKind.BIT_FLIP,
+                    FaultKind.CLOCK_JUMP,
+                    FaultKind.MEMBERSHIP);
 
     @Spec private CommandSpec spec;
 
@@ -76,14 +76,14 @@ public final class ControlChaos implements Callable<Integer> {
 
     @Option(
             names = "--engine",
-            converter = EngineName.class,
+            converter = EngineConverter.class,
             description = "The log engine: portolan or atomix (default: portolan).")
-    private Engine engine = Engine.PORTOLAN;
+    private LogEngine engine = LogEngine.PORTOLAN;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
 
     @Option(names = "--kind", description = "Inject only this kind of fault: ${COMPLETION-CANDIDATES}.")
-    private @Nullable Kind kind;
+    private @Nullable FaultKind kind;
 
     @Option(names = "--seed", description = "Run only this seed.")
     private @Nullable Long seed;
@@ -91,7 +91,7 @@ public final class ControlChaos implements Callable<Integer> {
     @Option(
             names = "--lie",
             description = "Make fsync a no-op that reports success. Power cut rounds must then report anomalies.")
-    private boolean lie;
+    private boolean ignoreSyncs;
 
     @Option(
             names = "--namespaces",
@@ -99,82 +99,82 @@ public final class ControlChaos implements Callable<Integer> {
     private boolean namespaces;
 
     @Option(names = "--source", description = "The C source of the LD_PRELOAD library that injects disk faults.")
-    private Path source = Path.of("chaos-tests", "src", "main", "c", "powercut.c");
+    private Path librarySource = Path.of("chaos-tests", "src", "main", "c", "powercut.c");
 
     @Option(names = "--keep", description = "The directory that keeps the logs and data of rounds with anomalies.")
-    private Path keep = Path.of("chaos-tests", "target", "chaos");
+    private Path workDirectory = Path.of("chaos-tests", "target", "chaos");
 
     private ControlChaos() {}
 
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        if (namespaces && !Namespaces.areHere()) {
+        if (namespaces && !NamespaceNetwork.isAvailable()) {
             throw new ParameterException(
                     spec.commandLine(), "--namespaces needs root and the ip command");
         }
-        Files.createDirectories(keep);
-        Optional<PreloadLibrary> library = PreloadLibrary.build(source, keep);
+        Files.createDirectories(workDirectory);
+        Optional<PreloadLibrary> library = PreloadLibrary.build(librarySource, workDirectory);
         if (library.isEmpty()) {
             out.println("skipping rounds with disk or clock faults: they need Linux and gcc");
         }
-        ResultsFile file = new ResultsFile(run.results());
-        Set<Long> done = run.resumes() ? file.seeds(engine) : Set.of();
-        String commit = Commit.name();
-        List<Future<Boolean>> rounds = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(parallel)) {
-            for (long number : numbers()) {
-                Kind what = kind(number);
-                if (done.contains(number) || !what.isFor(engine)) {
+        RoundResultsFile file = new RoundResultsFile(run.results());
+        Set<Long> recordedSeeds = run.resumes() ? file.seeds(engine) : Set.of();
+        String commit = GitCommit.describe();
+        List<Future<Boolean>> futures = new ArrayList<>();
+        try (ExecutorService executor = Executors.newFixedThreadPool(parallel)) {
+            for (long roundSeed : seeds()) {
+                FaultKind faultKind = kindForSeed(roundSeed);
+                if (recordedSeeds.contains(roundSeed) || !faultKind.isSupportedBy(engine)) {
                     continue;
                 }
-                if (what.needsDisks() && library.isEmpty()) {
+                if (faultKind.needsPreloadLibrary() && library.isEmpty()) {
                     continue;
                 }
-                rounds.add(
-                        threads.submit(() -> {
+                futures.add(
+                        executor.submit(() -> {
                             if (run.isOutOfTime()) {
                                 return true;
                             }
-                            RoundResult result = run(what, number, library);
-                            file.add(result, commit);
+                            RoundResult result = run(faultKind, roundSeed, library);
+                            file.append(result, commit);
                             print(out, result);
-                            return result.isFine();
+                            return result.passed();
                         }));
             }
         }
-        int anomalies = 0;
-        for (Future<Boolean> round : rounds) {
-            anomalies += round.get() ? 0 : 1;
+        int failedRounds = 0;
+        for (Future<Boolean> round : futures) {
+            failedRounds += round.get() ? 0 : 1;
         }
-        out.println(anomalies == 0 ? "no anomalies" : anomalies + " rounds with anomalies");
+        out.println(failedRounds == 0 ? "no anomalies" : failedRounds + " rounds with anomalies");
         out.flush();
-        return anomalies == 0 ? 0 : 1;
+        return failedRounds == 0 ? 0 : 1;
     }
 
-    private List<Long> numbers() {
+    private List<Long> seeds() {
         return seed == null ? LongStream.rangeClosed(1, rounds).boxed().toList() : List.of(seed);
     }
 
-    private Kind kind(long number) {
-        return kind == null ? CYCLE.get((int) ((number - 1) % CYCLE.size())) : kind;
+    private FaultKind kindForSeed(long roundSeed) {
+        return kind == null ? CYCLE.get((int) ((roundSeed - 1) % CYCLE.size())) : kind;
     }
 
-    private RoundResult run(Kind what, long number, Optional<PreloadLibrary> library)
+    private RoundResult run(FaultKind faultKind, long roundSeed, Optional<PreloadLibrary> library)
             throws IOException, InterruptedException {
-        Path folder = keep.resolve(what + "-" + number).toAbsolutePath();
-        Folders.delete(folder);
-        Files.createDirectories(folder);
-        Round round = new Round(what, number, folder, library).on(engine);
-        if (lie) {
-            round.withLyingDisks();
+        Path directory = workDirectory.resolve(faultKind + "-" + roundSeed).toAbsolutePath();
+        DirectoryTrees.delete(directory);
+        Files.createDirectories(directory);
+        ChaosRound round = new ChaosRound(faultKind, roundSeed, directory, library).withEngine(engine);
+        if (ignoreSyncs) {
+            round.withIgnoredSyncs();
         }
         if (namespaces) {
             round.inNamespaces();
         }
         RoundResult result = round.run();
-        if (result.isFine()) {
-            Folders.delete(folder);
+        if (result.passed()) {
+            DirectoryTrees.delete(directory);
         }
         return result;
     }
@@ -187,11 +187,11 @@ public final class ControlChaos implements Callable<Integer> {
                 "%s seed=%d %s acknowledged=%d operations=%d seconds=%d%n",
                 result.kind(),
                 result.seed(),
-                result.isFine() ? "ok" : "ANOMALY",
-                result.acknowledged(),
+                result.passed() ? "ok" : "ANOMALY",
+                result.acknowledgedWrites(),
                 result.operations(),
-                result.took().toSeconds());
-        if (!result.isFine()) {
+                result.duration().toSeconds());
+        if (!result.passed()) {
             result.events().forEach(event -> out.println("    " + event));
             result.anomalies().forEach(anomaly -> out.println("  ! " + anomaly));
         }
@@ -201,10 +201,10 @@ public final class ControlChaos implements Callable<Integer> {
     /**
  * Parses an engine name, ignoring case.
  */
-    private static final class EngineName implements ITypeConverter<Engine> {
+    private static final class EngineConverter implements ITypeConverter<LogEngine> {
         @Override
-        public Engine convert(String value) {
-            return Engine.valueOf(value.toUpperCase(Locale.ROOT));
+        public LogEngine convert(String value) {
+            return LogEngine.valueOf(value.toUpperCase(Locale.ROOT));
         }
     }
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan chaos soak}: runs a {@link Soak} and appends its outcome to the results file.
+ * {@code portolan chaos soak}: runs a {@link SoakRun} and appends its outcome to the results file.
  */
 @Command(
         name = "soak",
@@ -32,29 +32,29 @@ public final class ControlSoak implements Callable<Integer> {
     private Path results = Path.of("chaos-tests", "results", "soak.tsv");
 
     @Option(names = "--keep", description = "The directory that keeps logs and data after a failure.")
-    private Path keep = Path.of("chaos-tests", "target", "chaos");
+    private Path workDirectory = Path.of("chaos-tests", "target", "chaos");
 
     private ControlSoak() {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        Path folder = keep.resolve("soak").toAbsolutePath();
-        Folders.delete(folder);
-        Files.createDirectories(folder);
-        Soak.Outcome outcome =
-                new Soak(folder, Duration.ofMinutes(minutes), line -> print(out, line)).run();
-        boolean isFine = outcome.complaints().isEmpty();
-        add(outcome, isFine);
-        if (isFine) {
-            Folders.delete(folder);
+        Path directory = workDirectory.resolve("soak").toAbsolutePath();
+        DirectoryTrees.delete(directory);
+        Files.createDirectories(directory);
+        SoakRun.Outcome outcome =
+                new SoakRun(directory, Duration.ofMinutes(minutes), line -> print(out, line)).run();
+        boolean passed = outcome.violations().isEmpty();
+        appendResult(outcome, passed);
+        if (passed) {
+            DirectoryTrees.delete(directory);
         }
-        outcome.complaints().forEach(complaint -> print(out, "  ! " + complaint));
-        print(out, isFine ? "resource usage is stable" : "resource usage is not stable");
-        return isFine ? 0 : 1;
+        outcome.violations().forEach(violation -> print(out, "  ! " + violation));
+        print(out, passed ? "resource usage is stable" : "resource usage is not stable");
+        return passed ? 0 : 1;
     }
 
-    private void add(Soak.Outcome outcome, boolean isFine)
+    private void appendResult(SoakRun.Outcome outcome, boolean passed)
             throws IOException, InterruptedException {
         if (results.getParent() != null) {
             Files.createDirectories(results.getParent());
@@ -66,12 +66,12 @@ public final class ControlSoak implements Callable<Integer> {
                 results,
                 "%s\t%d\t%d\t%d\t%s\t%s%n"
                         .formatted(
-                                isFine ? "ok" : "ANOMALY",
+                                passed ? "ok" : "ANOMALY",
                                 minutes,
                                 outcome.written(),
                                 outcome.failed(),
-                                Commit.name(),
-                                isFine ? outcome.last() : String.join("; ", outcome.complaints())),
+                                GitCommit.describe(),
+                                passed ? outcome.finalUsage() : String.join("; ", outcome.violations())),
                 StandardOpenOption.APPEND);
     }
 

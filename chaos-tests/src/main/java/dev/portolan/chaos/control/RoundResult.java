@@ -1,23 +1,23 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.control.Engine;
+import dev.portolan.control.LogEngine;
 
 import java.time.Duration;
 import java.util.List;
 
 /**
- * The result of one {@link Round}.
+ * The result of one {@link ChaosRound}.
  * @param operations the number of operations in the checked histories
  * @param events human-readable descriptions of the round's actions, in order
  * @param anomalies the violations found; empty if the round passed
  */
 public record RoundResult(
-        Engine engine,
-        Kind kind,
+        LogEngine engine,
+        FaultKind kind,
         long seed,
-        int acknowledged,
+        int acknowledgedWrites,
         int operations,
-        Duration took,
+        Duration duration,
         List<String> events,
         List<String> anomalies) {
     public RoundResult {
@@ -25,7 +25,7 @@ public record RoundResult(
         anomalies = List.copyOf(anomalies);
     }
 
-    public boolean isFine() {
+    public boolean passed() {
         return anomalies.isEmpty();
     }
 }

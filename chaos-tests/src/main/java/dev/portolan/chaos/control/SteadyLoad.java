@@ -11,23 +11,23 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SteadyLoad {
     private static final int WRITERS = 8;
-    private static final int KEYS_EACH = 50;
+    private static final int KEYS_PER_WRITER = 50;
     private static final String VALUE = "x".repeat(4_000);
-    private static final Duration EACH = Duration.ofMillis(40);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration ENDING = Duration.ofMinutes(1);
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<Network.Address> doors;
+    private final List<ChaosNetwork.Address> clientAddresses;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
-    SteadyLoad(List<Network.Address> doors) {
-        this.doors = List.copyOf(doors);
+    SteadyLoad(List<ChaosNetwork.Address> clientAddresses) {
+        this.clientAddresses = List.copyOf(clientAddresses);
     }
 
-    void begin() {
+    void start() {
         for (int i = 0; i < WRITERS; i++) {
             int writer = i;
             threads.add(Thread.ofVirtual().start(() -> run(writer)));
@@ -48,24 +48,24 @@ final class SteadyLoad {
         return failed.get();
     }
 
-    void end() throws InterruptedException {
-        ended = true;
+    void stop() throws InterruptedException {
+        stopped = true;
         for (Thread thread : threads) {
-            if (!thread.join(ENDING)) {
+            if (!thread.join(STOP_TIMEOUT)) {
                 throw new IllegalStateException("a writer did not stop in time");
             }
         }
     }
 
     private void run(int writer) {
-        long next = System.nanoTime();
-        for (int count = 0; !ended; ) {
-            try (DoorClient client =
-                    new DoorClient(doors.get((writer + count) % doors.size()), PATIENCE)) {
-                for (boolean fine = true; fine && !ended; count++) {
-                    fine = write(client, writer + "-" + count % KEYS_EACH);
-                    next = Math.max(next + EACH.toNanos(), System.nanoTime() - EACH.toNanos());
-                    Thread.sleep(Duration.ofNanos(Math.max(0, next - System.nanoTime())));
+        long nextWriteNanos = System.nanoTime();
+        for (int count = 0; !stopped; ) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(clientAddresses.get((writer + count) % clientAddresses.size()), TIMEOUT)) {
+                for (boolean succeeded = true; succeeded && !stopped; count++) {
+                    succeeded = write(client, writer + "-" + count % KEYS_PER_WRITER);
+                    nextWriteNanos = Math.max(nextWriteNanos + WRITE_INTERVAL.toNanos(), System.nanoTime() - WRITE_INTERVAL.toNanos());
+                    Thread.sleep(Duration.ofNanos(Math.max(0, nextWriteNanos - System.nanoTime())));
                 }
             } catch (IOException e) {
                 failed.incrementAndGet();
@@ -77,13 +77,13 @@ final class SteadyLoad {
         }
     }
 
-    private boolean write(DoorClient client, String key) throws IOException {
-        String answer = client.ask("put " + key + " " + VALUE).getFirst();
-        if (answer.equals("missing")) {
-            answer = client.ask("create " + key + " " + VALUE).getFirst();
+    private boolean write(LineProtocolClient client, String key) throws IOException {
+        String response = client.call("put " + key + " " + VALUE).getFirst();
+        if (response.equals("missing")) {
+            response = client.call("create " + key + " " + VALUE).getFirst();
         }
-        boolean fine = answer.equals("written");
-        (fine ? written : failed).incrementAndGet();
-        return fine;
+        boolean succeeded = response.equals("written");
+        (succeeded ? written : failed).incrementAndGet();
+        return succeeded;
     }
 }

@@ -18,7 +18,7 @@ public final class PowerCut {
     /**
  * The point at which a change to a directory entry becomes durable.
  */
-    public enum Names {
+    public enum EntryDurability {
         /**
  * After the directory is synced, which is all that POSIX guarantees.
  */
@@ -26,40 +26,40 @@ public final class PowerCut {
         /**
  * After any later sync, as on a journaling file system such as ext4.
  */
-        SYNCED_WITH_ANYTHING
+        SYNCED_WITH_ANY_SYNC
     }
 
     /**
  * Decides which unsynced changes survive.
  */
-    private interface Luck {
+    private interface LossModel {
         boolean isLost();
 
-        int survivors(int names);
+        int survivingEntryChanges(int count);
     }
 
-    private final Names names;
-    private final Luck luck;
+    private final EntryDurability entryDurability;
+    private final LossModel lossModel;
 
-    private PowerCut(Names names, Luck luck) {
-        this.names = names;
-        this.luck = luck;
+    private PowerCut(EntryDurability entryDurability, LossModel lossModel) {
+        this.entryDurability = entryDurability;
+        this.lossModel = lossModel;
     }
 
     /**
  * Returns a power cut that loses every unsynced change: the worst case, though not the most likely one.
  */
-    public static PowerCut losingAll(Names names) {
+    public static PowerCut losingAll(EntryDurability entryDurability) {
         return new PowerCut(
-                names,
-                new Luck() {
+                entryDurability,
+                new LossModel() {
                     @Override
                     public boolean isLost() {
                         return true;
                     }
 
                     @Override
-                    public int survivors(int count) {
+                    public int survivingEntryChanges(int count) {
                         return 0;
                     }
                 });
@@ -68,17 +68,17 @@ public final class PowerCut {
     /**
  * Returns a power cut that loses a random part of the unsynced changes.
  */
-    public static PowerCut losingSome(Names names, RandomGenerator random) {
+    public static PowerCut losingSome(EntryDurability entryDurability, RandomGenerator random) {
         return new PowerCut(
-                names,
-                new Luck() {
+                entryDurability,
+                new LossModel() {
                     @Override
                     public boolean isLost() {
                         return random.nextBoolean();
                     }
 
                     @Override
-                    public int survivors(int count) {
+                    public int survivingEntryChanges(int count) {
                         return random.nextInt(count + 1);
                     }
                 });
@@ -87,93 +87,93 @@ public final class PowerCut {
     /**
  * Rolls back the lost changes in the directory, then discards the undo log.
  */
-    RolledBack apply(Path directory, Path side) throws IOException {
-        Path kept = side.resolve("kept");
-        Path logFile = side.resolve("undo.log");
-        Pending pending = Pending.after(Undo.readLog(logFile), names);
-        NameUndo nameUndo = new NameUndo(directory, kept);
+    RollbackSummary apply(Path directory, Path stateDirectory) throws IOException {
+        Path retainedDirectory = stateDirectory.resolve("kept");
+        Path logFile = stateDirectory.resolve("undo.log");
+        UnsyncedChanges unsynced = UnsyncedChanges.fromLog(UndoRecord.readLog(logFile), entryDurability);
+        DirectoryRollback rollback = new DirectoryRollback(directory, retainedDirectory);
         int files = 0;
         int pages = 0;
-        for (Map.Entry<Long, FileUndo> entry : pending.files().entrySet()) {
-            Path file = nameUndo.find(entry.getKey());
+        for (Map.Entry<Long, UnsyncedFileChanges> entry : unsynced.files().entrySet()) {
+            Path file = rollback.find(entry.getKey());
             if (file != null && !entry.getValue().isEmpty()) {
                 files++;
-                pages += entry.getValue().undo(file, luck::isLost);
+                pages += entry.getValue().undo(file, lossModel::isLost);
             }
         }
-        List<Undo> lost =
-                pending.names()
-                        .subList(luck.survivors(pending.names().size()), pending.names().size());
-        nameUndo.undo(lost.reversed());
+        List<UndoRecord> lost =
+                unsynced.entryChanges()
+                        .subList(lossModel.survivingEntryChanges(unsynced.entryChanges().size()), unsynced.entryChanges().size());
+        rollback.undo(lost.reversed());
         Files.deleteIfExists(logFile);
-        NameUndo.deleteTree(kept);
-        Files.createDirectory(kept);
-        return new RolledBack(files, pages, lost.size());
+        DirectoryRollback.deleteTree(retainedDirectory);
+        Files.createDirectory(retainedDirectory);
+        return new RollbackSummary(files, pages, lost.size());
     }
 
     /**
  * The changes that are not yet durable at the end of an undo log.
  */
-    private record Pending(Map<Long, FileUndo> files, List<Undo> names) {
-        static Pending after(List<Undo> log, Names rule) {
+    private record UnsyncedChanges(Map<Long, UnsyncedFileChanges> files, List<UndoRecord> entryChanges) {
+        static UnsyncedChanges fromLog(List<UndoRecord> log, EntryDurability durability) {
             Set<Long> cancelled = new HashSet<>();
-            log.forEach(undo -> {
-                if (undo instanceof Undo.Cancel cancel) {
-                    cancelled.add(cancel.which());
+            log.forEach(record -> {
+                if (record instanceof UndoRecord.Cancel cancel) {
+                    cancelled.add(cancel.cancelledPosition());
                 }
             });
-            Pending pending = new Pending(new HashMap<>(), new ArrayList<>());
+            UnsyncedChanges unsynced = new UnsyncedChanges(new HashMap<>(), new ArrayList<>());
             log.stream()
-                    .filter(undo -> !cancelled.contains(undo.position()))
-                    .forEach(undo -> pending.add(undo, rule));
-            return pending;
+                    .filter(record -> !cancelled.contains(record.position()))
+                    .forEach(record -> unsynced.add(record, durability));
+            return unsynced;
         }
 
-        private void add(Undo undo, Names rule) {
-            switch (undo) {
-                case Undo.Write write -> file(write.inode()).add(write);
-                case Undo.Resize resize -> file(resize.inode()).add(resize);
-                case Undo.Sync sync -> {
+        private void add(UndoRecord record, EntryDurability durability) {
+            switch (record) {
+                case UndoRecord.Write write -> file(write.inode()).add(write);
+                case UndoRecord.Resize resize -> file(resize.inode()).add(resize);
+                case UndoRecord.Sync sync -> {
                     file(sync.inode()).sync(sync.upTo());
-                    syncNames(sync.upTo(), rule);
+                    syncEntries(sync.upTo(), durability);
                 }
-                case Undo.SyncRange sync -> {
+                case UndoRecord.SyncRange sync -> {
                     file(sync.inode()).syncRange(sync.upTo(), sync.offset(), sync.length());
-                    syncNames(sync.upTo(), rule);
+                    syncEntries(sync.upTo(), durability);
                 }
-                case Undo.SyncFailed sync -> file(sync.inode()).syncFailed(sync.upTo());
-                case Undo.Create create -> names.add(create);
-                case Undo.Remove remove -> names.add(remove);
-                case Undo.Rename rename -> names.add(rename);
-                case Undo.SyncDirectory sync -> {
-                    syncNames(sync.upTo(), rule);
-                    names.removeIf(change ->
-                            change.position() < sync.upTo() && isIn(change, sync.directory()));
+                case UndoRecord.SyncFailed sync -> file(sync.inode()).syncFailed(sync.upTo());
+                case UndoRecord.Create create -> entryChanges.add(create);
+                case UndoRecord.Remove remove -> entryChanges.add(remove);
+                case UndoRecord.Rename rename -> entryChanges.add(rename);
+                case UndoRecord.SyncDirectory sync -> {
+                    syncEntries(sync.upTo(), durability);
+                    entryChanges.removeIf(change ->
+                            change.position() < sync.upTo() && isIn(change, sync.directoryInode()));
                 }
-                case Undo.Cancel cancel -> {}
+                case UndoRecord.Cancel cancel -> {}
             }
         }
 
-        private void syncNames(long upTo, Names rule) {
-            if (rule == Names.SYNCED_WITH_ANYTHING) {
-                names.removeIf(change -> change.position() < upTo);
+        private void syncEntries(long upTo, EntryDurability durability) {
+            if (durability == EntryDurability.SYNCED_WITH_ANY_SYNC) {
+                entryChanges.removeIf(change -> change.position() < upTo);
             }
         }
 
         /**
  * Returns true if a sync of the directory makes the change durable. A rename belongs to its target directory.
  */
-        private static boolean isIn(Undo change, long directory) {
+        private static boolean isIn(UndoRecord change, long directory) {
             return switch (change) {
-                case Undo.Create create -> create.directory() == directory;
-                case Undo.Remove remove -> remove.directory() == directory;
-                case Undo.Rename rename -> rename.toDirectory() == directory;
+                case UndoRecord.Create create -> create.directoryInode() == directory;
+                case UndoRecord.Remove remove -> remove.directoryInode() == directory;
+                case UndoRecord.Rename rename -> rename.toDirectory() == directory;
                 default -> false;
             };
         }
 
-        private FileUndo file(long inode) {
-            return files.computeIfAbsent(inode, number -> new FileUndo());
+        private UnsyncedFileChanges file(long inode) {
+            return files.computeIfAbsent(inode, number -> new UnsyncedFileChanges());
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.dns;
 
-import dev.portolan.chaos.control.Commit;
+import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.FuzzResults;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
         description =
                 "Fuzz the DNS server with malformed packets; exit code 1 after a finding.")
 public final class DnsChaos implements Callable<Integer> {
-    private static final int PER_SEED = 100_000;
+    private static final int PACKETS_PER_SEED = 100_000;
 
     @Spec private CommandSpec spec;
 
@@ -44,57 +44,57 @@ public final class DnsChaos implements Callable<Integer> {
     private @Nullable Long seed;
 
     @Option(names = "--folder", description = "The directory for the server's zone files and keys.")
-    private Path folder = Path.of("chaos-tests", "target", "chaos", "dns");
+    private Path directory = Path.of("chaos-tests", "target", "chaos", "dns");
 
     private DnsChaos() {}
 
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         var file = new FuzzResults(run.results(), "packets", "replies", "heap MiB", "seconds");
-        Set<Long> done = run.resumes() ? file.seeds() : Set.of();
-        String commit = Commit.name();
-        int broken = 0;
-        try (FuzzedServer server = FuzzedServer.start(folder)) {
-            for (long number : numbers()) {
-                if (done.contains(number) || run.isOutOfTime()) {
+        Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
+        String commit = GitCommit.describe();
+        int failedSeeds = 0;
+        try (FuzzedServer server = FuzzedServer.start(directory)) {
+            for (long roundSeed : seeds()) {
+                if (passedSeeds.contains(roundSeed) || run.isOutOfTime()) {
                     continue;
                 }
-                long start = System.nanoTime();
-                FuzzRound.Result result = new FuzzRound(server, number, PER_SEED).run();
-                long seconds = (System.nanoTime() - start) / 1_000_000_000;
-                file.add(
-                        number,
+                long startNanos = System.nanoTime();
+                DnsFuzzRound.Result result = new DnsFuzzRound(server, roundSeed, PACKETS_PER_SEED).run();
+                long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
+                file.append(
+                        roundSeed,
                         commit,
                         result.findings(),
                         result.packets(),
-                        result.replies(),
-                        result.heap() >> 20,
+                        result.responses(),
+                        result.heapBytes() >> 20,
                         seconds);
                 print(out, result, seconds);
-                broken += result.findings().isEmpty() ? 0 : 1;
+                failedSeeds += result.findings().isEmpty() ? 0 : 1;
             }
         }
-        out.println(broken == 0 ? "no findings" : broken + " seeds with findings");
+        out.println(failedSeeds == 0 ? "no findings" : failedSeeds + " seeds with findings");
         out.flush();
-        return broken == 0 ? 0 : 1;
+        return failedSeeds == 0 ? 0 : 1;
     }
 
-    private List<Long> numbers() {
+    private List<Long> seeds() {
         return seed == null
-                ? LongStream.rangeClosed(1, (packets + PER_SEED - 1) / PER_SEED).boxed().toList()
+                ? LongStream.rangeClosed(1, (packets + PACKETS_PER_SEED - 1) / PACKETS_PER_SEED).boxed().toList()
                 : List.of(seed);
     }
 
-    private static void print(PrintWriter out, FuzzRound.Result result, long seconds) {
+    private static void print(PrintWriter out, DnsFuzzRound.Result result, long seconds) {
         out.printf(
                 "seed=%d %s packets=%d replies=%d heap=%d MiB seconds=%d%n",
                 result.seed(),
                 result.findings().isEmpty() ? "ok" : "BROKEN",
                 result.packets(),
-                result.replies(),
-                result.heap() >> 20,
+                result.responses(),
+                result.heapBytes() >> 20,
                 seconds);
         result.findings().forEach(finding -> out.println("  ! " + finding));
         out.flush();

@@ -1,10 +1,10 @@
 package dev.portolan.chaos.dns;
 
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.server.PacketAnswers;
+import dev.portolan.dns.server.InProcessResponder;
 import dev.portolan.dns.server.UdpSettings;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -34,22 +34,22 @@ import java.util.stream.IntStream;
  */
 final class FuzzedServer implements AutoCloseable {
     /**
- * A name that must always resolve to {@link #GOOD_ADDRESS}.
+ * A name that must always resolve to {@link #PROBE_ADDRESS}.
  */
-    static final String GOOD_NAME = "www.plain.test.";
+    static final String PROBE_NAME = "www.plain.test.";
 
-    static final String GOOD_ADDRESS = "192.0.2.10";
+    static final String PROBE_ADDRESS = "192.0.2.10";
 
-    private static final long PATIENCE = 20_000_000_000L;
+    private static final long CATALOG_TIMEOUT_NANOS = 20_000_000_000L;
     private static final Namespace SHOP = new Namespace("shop");
 
-    private final MemoryStore store;
+    private final InMemoryStore store;
     private final GarbageUpstream upstream;
     private final PrometheusMeterRegistry registry;
     private final DnsServer server;
 
     private FuzzedServer(
-            MemoryStore store,
+            InMemoryStore store,
             GarbageUpstream upstream,
             PrometheusMeterRegistry registry,
             DnsServer server) {
@@ -61,21 +61,21 @@ final class FuzzedServer implements AutoCloseable {
 
     /**
  * Starts the server and waits until it has loaded the service catalog.
- * @param folder the directory for zone files and keys
+ * @param directory the directory for zone files and keys
  */
-    static FuzzedServer start(Path folder) throws IOException, InterruptedException {
+    static FuzzedServer start(Path directory) throws IOException, InterruptedException {
         for (String zone : List.of("plain.test", "signed.test")) {
-            Files.writeString(folder.resolve(zone), resource(zone));
+            Files.writeString(directory.resolve(zone), readResource(zone));
         }
-        Files.writeString(folder.resolve("plain.test"), hugeSet(), StandardOpenOption.APPEND);
-        ZoneKey.write(folder.resolve("Ksigned.test"), "signed.test.");
+        Files.writeString(directory.resolve("plain.test"), oversizedRrset(), StandardOpenOption.APPEND);
+        ZoneKeyGenerator.generate(directory.resolve("Ksigned.test"), "signed.test.");
         GarbageUpstream upstream = GarbageUpstream.open();
-        var store = new MemoryStore();
-        writeTo(store);
+        var store = new InMemoryStore();
+        populate(store);
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         String corefile =
-                resource("Corefile")
-                        .replace("FOLDER", folder.toAbsolutePath().toString())
+                readResource("Corefile")
+                        .replace("FOLDER", directory.toAbsolutePath().toString())
                         .replace("UPSTREAM", "127.0.0.1:" + upstream.port());
         var server =
                 new FuzzedServer(
@@ -100,8 +100,8 @@ final class FuzzedServer implements AutoCloseable {
     /**
  * Returns a generator of names in this server's zones.
  */
-    static NameMaker names() {
-        return new NameMaker(
+    static QueryNameGenerator queryNames() {
+        return new QueryNameGenerator(
                 List.of(
                         "web.shop.svc.clusterset.local",
                         "_http._tcp.web.shop.svc.clusterset.local",
@@ -138,13 +138,13 @@ final class FuzzedServer implements AutoCloseable {
     /**
  * Returns a TXT RRset that is too large for any DNS message.
  */
-    private static String hugeSet() {
+    private static String oversizedRrset() {
         return IntStream.range(0, 300)
                 .mapToObj(i -> "huge IN TXT " + i + "x".repeat(240) + "\n")
                 .collect(Collectors.joining());
     }
 
-    private static String resource(String name) throws IOException {
+    private static String readResource(String name) throws IOException {
         try (InputStream input = FuzzedServer.class.getResourceAsStream(name)) {
             if (input == null) {
                 throw new IllegalStateException("missing class path resource " + name);
@@ -160,14 +160,14 @@ final class FuzzedServer implements AutoCloseable {
     /**
  * Returns the server's packet handler, which bypasses the sockets.
  */
-    PacketAnswers packets() {
-        return server.packets(server.addresses().keySet().iterator().next());
+    InProcessResponder packetHandler() {
+        return server.inProcessResponder(server.addresses().keySet().iterator().next());
     }
 
     /**
  * Returns the number of queries on which a plugin has thrown so far.
  */
-    long failures() {
+    long pluginFailures() {
         return (long) registry.get("coredns_panics").counter().count();
     }
 
@@ -179,9 +179,9 @@ final class FuzzedServer implements AutoCloseable {
     }
 
     private void awaitCatalog() throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE;
+        long deadlineNanos = System.nanoTime() + CATALOG_TIMEOUT_NANOS;
         while (server.catalog().current().isEmpty()) {
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() > deadlineNanos) {
                 throw new IllegalStateException("the DNS server did not load the service catalog in time");
             }
             Thread.sleep(10);
@@ -191,7 +191,7 @@ final class FuzzedServer implements AutoCloseable {
     /**
  * Stores two member clusters that each export a ClusterIP service and a headless service.
  */
-    private static void writeTo(MemoryStore store) {
+    private static void populate(InMemoryStore store) {
         for (int member = 1; member <= 2; member++) {
             put(
                     store,
@@ -231,7 +231,7 @@ final class FuzzedServer implements AutoCloseable {
         }
     }
 
-    private static void put(MemoryStore store, ResourceKey key, String content) {
+    private static void put(InMemoryStore store, ResourceKey key, String content) {
         store.write(Write.create(key, Document.parse(content)));
     }
 }

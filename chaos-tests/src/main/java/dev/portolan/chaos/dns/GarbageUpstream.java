@@ -26,10 +26,10 @@ import java.util.random.RandomGenerator;
  */
 final class GarbageUpstream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GarbageUpstream.class);
-    private static final int TTL = 5;
-    private static final int ID = 2;
-    private static final int RECORDS = 6;
-    private static final int MAX_UDP = 4096;
+    private static final int TTL_SECONDS = 5;
+    private static final int ID_BYTES = 2;
+    private static final int ANCOUNT_OFFSET = 6;
+    private static final int MAX_UDP_BYTES = 4096;
 
     private final DatagramSocket socket;
 
@@ -56,12 +56,12 @@ final class GarbageUpstream implements AutoCloseable {
     }
 
     private void run() {
-        var packet = new DatagramPacket(new byte[MAX_UDP], MAX_UDP);
+        var packet = new DatagramPacket(new byte[MAX_UDP_BYTES], MAX_UDP_BYTES);
         while (!socket.isClosed()) {
             try {
-                packet.setLength(MAX_UDP);
+                packet.setLength(MAX_UDP_BYTES);
                 socket.receive(packet);
-                answer(Arrays.copyOf(packet.getData(), packet.getLength()), packet);
+                respond(Arrays.copyOf(packet.getData(), packet.getLength()), packet);
             } catch (IOException | RuntimeException e) {
                 if (!socket.isClosed()) {
                     log.debug("event=chaos.upstream.failed", e);
@@ -70,81 +70,81 @@ final class GarbageUpstream implements AutoCloseable {
         }
     }
 
-    private void answer(byte[] query, DatagramPacket from) throws IOException {
-        var question = new Message(questionOf(query));
-        var random = new SplittableRandom(question.getQuestion().hashCode());
-        byte[] answer = answerTo(question, random).toWire(MAX_UDP);
-        if (question.getQuestion().getName().equals(Name.root) || random.nextBoolean()) {
-            send(answer, from);
+    private void respond(byte[] query, DatagramPacket request) throws IOException {
+        var parsedQuery = new Message(stripRecords(query));
+        var random = new SplittableRandom(parsedQuery.getQuestion().hashCode());
+        byte[] response = responseTo(parsedQuery, random).toWire(MAX_UDP_BYTES);
+        if (parsedQuery.getQuestion().getName().equals(Name.root) || random.nextBoolean()) {
+            send(response, request);
             return;
         }
         if (random.nextInt(4) == 0) {
-            byte[] forged = answer.clone();
+            byte[] forged = response.clone();
             forged[0] ^= 1;
-            send(forged, from);
+            send(forged, request);
         }
-        byte[] spoiled = Mutation.any(random).spoil(answer, random);
-        boolean isAnswer = spoiled.length > ID && spoiled[ID] < 0;
-        send(isAnswer ? spoiled : answer, from);
-        if (isAnswer) {
+        byte[] mutated = PacketMutation.pickRandom(random).mutate(response, random);
+        boolean hasQrBit = mutated.length > ID_BYTES && mutated[ID_BYTES] < 0;
+        send(hasQrBit ? mutated : response, request);
+        if (hasQrBit) {
             // Send the intact response too, so that a client that discarded the first does not time
             // out.
-            send(answer, from);
+            send(response, request);
         }
     }
 
     /**
  * Returns only the header and question of a query. Clients' EDNS options are forwarded unchanged and may be malformed.
  */
-    private static byte[] questionOf(byte[] query) throws IOException {
+    private static byte[] stripRecords(byte[] query) throws IOException {
         int end =
-                MessageOutline.of(query)
+                MessageLayout.parse(query)
                         .orElseThrow(() -> new IOException("the query is shorter than its section counts require"))
                         .questionEnd();
         byte[] question = Arrays.copyOf(query, end);
-        Arrays.fill(question, RECORDS, MessageOutline.HEADER, (byte) 0);
+        Arrays.fill(question, ANCOUNT_OFFSET, MessageLayout.HEADER_BYTES, (byte) 0);
         return question;
     }
 
-    private void send(byte[] answer, DatagramPacket from) throws IOException {
+    private void send(byte[] response, DatagramPacket request) throws IOException {
         socket.send(
                 new DatagramPacket(
-                        answer, Math.min(answer.length, MAX_UDP), from.getSocketAddress()));
+                        response, Math.min(response.length, MAX_UDP_BYTES), request.getSocketAddress()));
     }
 
-    private static Message answerTo(Message query, RandomGenerator random) throws IOException {
-        Record asked = query.getQuestion();
-        var answer = new Message(query.getHeader().getID());
-        answer.getHeader().setFlag(Flags.QR);
-        answer.addRecord(asked, Section.QUESTION);
+    private static Message responseTo(Message query, RandomGenerator random) throws IOException {
+        Record question = query.getQuestion();
+        var response = new Message(query.getHeader().getID());
+        response.getHeader().setFlag(Flags.QR);
+        response.addRecord(question, Section.QUESTION);
         var other = Name.fromString("other.test.");
         switch (random.nextInt(8)) {
-            case 0 -> answer.getHeader().setRcode(random.nextInt(16));
+            case 0 -> response.getHeader().setRcode(random.nextInt(16));
             case 1 -> {
-                answer.addRecord(alias(asked.getName(), other), Section.ANSWER);
-                answer.addRecord(alias(other, asked.getName()), Section.ANSWER);
+                response.addRecord(cnameRecord(question.getName(), other), Section.ANSWER);
+                response.addRecord(cnameRecord(other, question.getName()), Section.ANSWER);
             }
-            case 2 -> answer.addRecord(address(other), Section.ANSWER);
+            case 2 -> response.addRecord(aRecord(other), Section.ANSWER);
             case 3 -> {
                 for (int i = 0; i < 12; i++) {
-                    answer.addRecord(text(asked.getName(), i), Section.ANSWER);
+                    response.addRecord(txtRecord(question.getName(), i), Section.ANSWER);
                 }
             }
-            case 4 -> answer.getHeader().setFlag(Flags.TC);
-            default -> answer.addRecord(address(asked.getName()), Section.ANSWER);
+            case 4 -> response.getHeader().setFlag(Flags.TC);
+            default -> response.addRecord(aRecord(question.getName()), Section.ANSWER);
         }
-        return answer;
+        return response;
     }
 
-    private static Record alias(Name from, Name to) {
-        return new CNAMERecord(from, DClass.IN, TTL, to);
+    private static Record cnameRecord(Name owner, Name target) {
+        return new CNAMERecord(owner, DClass.IN, TTL_SECONDS, target);
     }
 
-    private static Record address(Name owner) {
-        return new ARecord(owner, DClass.IN, TTL, InetAddress.ofLiteral("192.0.2.99"));
+    private static Record aRecord(Name owner) {
+        return new ARecord(owner, DClass.IN, TTL_SECONDS, InetAddress.ofLiteral("192.0.2.99"));
     }
 
-    private static Record text(Name owner, int number) {
-        return new TXTRecord(owner, DClass.IN, TTL, number + "x".repeat(200));
+    private static Record txtRecord(Name owner, int number) {
+        return new TXTRecord(owner, DClass.IN, TTL_SECONDS, number + "x".repeat(200));
     }
 }

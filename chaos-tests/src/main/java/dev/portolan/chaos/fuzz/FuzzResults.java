@@ -27,7 +27,7 @@ public final class FuzzResults {
     }
 
     /** Returns the seeds that ended without a finding. */
-    public Set<Long> seeds() throws IOException {
+    public Set<Long> passedSeeds() throws IOException {
         Set<Long> seeds = new HashSet<>();
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
@@ -43,7 +43,7 @@ public final class FuzzResults {
     /**
  * Appends a row, with one value for each numeric column.
  */
-    public void add(long seed, String commit, List<String> findings, long... figures)
+    public void append(long seed, String commit, List<String> findings, long... values)
             throws IOException {
         if (file.getParent() != null) {
             Files.createDirectories(file.getParent());
@@ -57,7 +57,7 @@ public final class FuzzResults {
                         .formatted(
                                 seed,
                                 findings.isEmpty() ? "ok" : "BROKEN",
-                                LongStream.of(figures)
+                                LongStream.of(values)
                                         .mapToObj(Long::toString)
                                         .collect(Collectors.joining("\t")),
                                 commit,

@@ -9,109 +9,109 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether the history of one object is linearizable. An operation whose response was lost may take effect at any time after its invocation, or never. The search is bounded; a history that exceeds the bound is {@link Verdict.Undecided}, which is not a pass.
+ * Decides whether the history of one object is linearizable. An operation whose response was lost may take effect at any time after its invocation, or never. The search is bounded; a history that exceeds the bound is {@link LinearizabilityVerdict.Undecided}, which is not a pass.
  * @param <S> the model's state type
  * @param <A> the model's action type
  */
 public final class LinearizabilityChecker<S, A> {
     /** Enough for a thousand operations of ten clients, in less than 200 MB. */
-    public static final long USUAL_PATIENCE = 500_000;
+    public static final long DEFAULT_MAX_CONFIGURATIONS = 500_000;
 
-    private final Model<S, A> model;
-    private final long patience;
+    private final SequentialModel<S, A> model;
+    private final long maxConfigurations;
 
     /**
  * Creates a checker.
- * @param patience the maximum number of pairs of linearized operations and state to visit
+ * @param maxConfigurations the maximum number of pairs of linearized operations and state to visit
  */
-    public LinearizabilityChecker(Model<S, A> model, long patience) {
+    public LinearizabilityChecker(SequentialModel<S, A> model, long maxConfigurations) {
         this.model = model;
-        this.patience = patience;
+        this.maxConfigurations = maxConfigurations;
     }
 
-    public LinearizabilityChecker(Model<S, A> model) {
-        this(model, USUAL_PATIENCE);
+    public LinearizabilityChecker(SequentialModel<S, A> model) {
+        this(model, DEFAULT_MAX_CONFIGURATIONS);
     }
 
-    public Verdict check(List<Operation<A>> history) {
+    public LinearizabilityVerdict check(List<ClientOperation<A>> history) {
         return new Search(history).run();
     }
 
     /**
  * A node of the search: the operations linearized so far and the resulting state.
  */
-    private record Seen(BitSet done, Object state) {}
+    private record Configuration(BitSet linearized, Object state) {}
 
-    private record Choice<S>(EventList.Event call, S before) {}
+    private record Choice<S>(HistoryEventList.Event call, S previousState) {}
 
     /**
  * A depth-first search for a linearization. Each instance runs once.
  */
     private final class Search {
-        private final List<Operation<A>> history;
-        private final EventList events;
-        private final BitSet done;
-        private final Set<Seen> seen = new HashSet<>();
+        private final List<ClientOperation<A>> history;
+        private final HistoryEventList events;
+        private final BitSet linearized;
+        private final Set<Configuration> visited = new HashSet<>();
         private final Deque<Choice<S>> choices = new ArrayDeque<>();
-        private S state = model.initial();
-        private int explained;
-        private int stuck = -1;
+        private S state = model.initialState();
+        private int linearizablePrefix;
+        private int failingOperation = -1;
 
-        Search(List<Operation<A>> history) {
+        Search(List<ClientOperation<A>> history) {
             this.history = history;
-            this.events = EventList.of(history);
-            this.done = new BitSet(history.size());
+            this.events = HistoryEventList.of(history);
+            this.linearized = new BitSet(history.size());
         }
 
-        Verdict run() {
-            EventList.Event at = events.first();
+        LinearizabilityVerdict run() {
+            HistoryEventList.Event event = events.first();
             while (events.hasReturns()) {
-                if (seen.size() >= patience) {
-                    return new Verdict.Undecided(seen.size());
+                if (visited.size() >= maxConfigurations) {
+                    return new LinearizabilityVerdict.Undecided(visited.size());
                 }
-                if (at.isCall()) {
-                    at = carryOut(at) ? events.first() : at.next();
+                if (event.isCall()) {
+                    event = tryLinearize(event) ? events.first() : event.next();
                     continue;
                 }
                 // Dead end: this operation returned without being linearized, and all earlier calls
                 // were tried.
-                note(at);
+                recordDeadEnd(event);
                 if (choices.isEmpty()) {
-                    return new Verdict.NotLinearizable(explained, history.get(stuck));
+                    return new LinearizabilityVerdict.NotLinearizable(linearizablePrefix, history.get(failingOperation));
                 }
-                at = takeBack().next();
+                event = backtrack().next();
             }
-            return new Verdict.Linearizable();
+            return new LinearizabilityVerdict.Linearizable();
         }
 
-        private boolean carryOut(EventList.Event call) {
-            Optional<S> after = model.step(state, history.get(call.operation()).action());
-            if (after.isEmpty()) {
+        private boolean tryLinearize(HistoryEventList.Event call) {
+            Optional<S> nextState = model.step(state, history.get(call.operationIndex()).action());
+            if (nextState.isEmpty()) {
                 return false;
             }
-            done.set(call.operation());
-            if (!seen.add(new Seen((BitSet) done.clone(), after.get()))) {
-                done.clear(call.operation());
+            linearized.set(call.operationIndex());
+            if (!visited.add(new Configuration((BitSet) linearized.clone(), nextState.get()))) {
+                linearized.clear(call.operationIndex());
                 return false;
             }
             choices.push(new Choice<>(call, state));
-            state = after.get();
+            state = nextState.get();
             events.lift(call);
             return true;
         }
 
-        private EventList.Event takeBack() {
+        private HistoryEventList.Event backtrack() {
             Choice<S> last = choices.pop();
-            state = last.before();
-            done.clear(last.call().operation());
+            state = last.previousState();
+            linearized.clear(last.call().operationIndex());
             events.unlift(last.call());
             return last.call();
         }
 
-        private void note(EventList.Event answer) {
-            if (stuck < 0 || answer.rank() > explained) {
-                explained = answer.rank();
-                stuck = answer.operation();
+        private void recordDeadEnd(HistoryEventList.Event returnEvent) {
+            if (failingOperation < 0 || returnEvent.rank() > linearizablePrefix) {
+                linearizablePrefix = returnEvent.rank();
+                failingOperation = returnEvent.operationIndex();
             }
         }
     }

@@ -15,10 +15,10 @@ import java.util.random.RandomGenerator;
 /**
  * A scenario in which members join, workloads are placed, and members and nodes fail and recover, while users keep changing workloads and policies.
  */
-public final class JoinPlaceLoseRecover implements Scenario {
-    private static final Duration JOINING = Duration.ofSeconds(30);
-    private static final int PLACING_ACTS = 25;
-    private static final int LOSING_ACTS = 40;
+public final class JoinPlaceLoseRecover implements SimulationScenario {
+    private static final Duration JOIN_PHASE = Duration.ofSeconds(30);
+    private static final int PLACEMENT_PHASE_STEPS = 25;
+    private static final int FAULT_PHASE_STEPS = 40;
 
     @Override
     public String name() {
@@ -26,49 +26,49 @@ public final class JoinPlaceLoseRecover implements Scenario {
     }
 
     @Override
-    public void play(Simulation.World world) {
+    public void run(PlacementSimulation.World world) {
         RandomGenerator random = world.random();
-        int count = 3 + random.nextInt(4);
-        for (int i = 0; i < count; i++) {
-            SimulatedMember member = member("m" + i, random);
-            world.agenda()
-                    .after(
-                            Duration.ofMillis(random.nextInt((int) JOINING.toMillis())),
+        int memberCount = 3 + random.nextInt(4);
+        for (int i = 0; i < memberCount; i++) {
+            MemberModel member = randomMember("m" + i, random);
+            world.clock()
+                    .scheduleAfter(
+                            Duration.ofMillis(random.nextInt((int) JOIN_PHASE.toMillis())),
                             () -> {
-                                world.journal().note(member.name + " joins");
+                                world.trace().add(member.name + " joins");
                                 world.fleet().join(member);
-                                meet(world, member);
+                                assignLatencies(world, member);
                             });
         }
-        world.agenda().pass(JOINING);
-        for (int i = 0; i < PLACING_ACTS; i++) {
-            act(world);
+        world.clock().advance(JOIN_PHASE);
+        for (int i = 0; i < PLACEMENT_PHASE_STEPS; i++) {
+            makeUserChange(world);
         }
-        for (int i = 0; i < LOSING_ACTS; i++) {
-            lose(world);
-            act(world);
+        for (int i = 0; i < FAULT_PHASE_STEPS; i++) {
+            injectFaults(world);
+            makeUserChange(world);
         }
         recover(world);
     }
 
-    private static void act(Simulation.World world) {
-        world.users().act(world.fleet().members().stream().map(member -> member.name).toList());
-        world.agenda().pass(Duration.ofMillis(world.random().nextInt(5_000)));
+    private static void makeUserChange(PlacementSimulation.World world) {
+        world.users().makeRandomChange(world.fleet().members().stream().map(member -> member.name).toList());
+        world.clock().advance(Duration.ofMillis(world.random().nextInt(5_000)));
     }
 
-    private static SimulatedMember member(String name, RandomGenerator random) {
-        List<String> providers = SimulatedMember.PROVIDERS;
-        SimulatedMember member =
-                new SimulatedMember(
+    private static MemberModel randomMember(String name, RandomGenerator random) {
+        List<String> providers = MemberModel.PROVIDERS;
+        MemberModel member =
+                new MemberModel(
                         new ClusterName(name), providers.get(random.nextInt(providers.size())));
-        int machines = 1 + random.nextInt(4);
-        for (int i = 0; i < machines; i++) {
-            member.add(machine(2 + random.nextInt(7)));
+        int nodeCount = 1 + random.nextInt(4);
+        for (int i = 0; i < nodeCount; i++) {
+            member.addNode(nodeCapacity(2 + random.nextInt(7)));
         }
         return member;
     }
 
-    private static ResourceVector machine(int cores) {
+    private static ResourceVector nodeCapacity(int cores) {
         return new ResourceVector(
                 Millicores.ofCores(cores),
                 Bytes.ofGibi(2L * cores),
@@ -77,101 +77,101 @@ public final class JoinPlaceLoseRecover implements Scenario {
                 Map.of());
     }
 
-    private static void meet(Simulation.World world, SimulatedMember member) {
-        for (SimulatedMember other : world.fleet().members()) {
+    private static void assignLatencies(PlacementSimulation.World world, MemberModel member) {
+        for (MemberModel other : world.fleet().members()) {
             if (other != member) {
                 double millis = 1 + world.random().nextInt(200);
-                member.latency.put(other.name, millis);
-                other.latency.put(member.name, millis);
+                member.latencyMillis.put(other.name, millis);
+                other.latencyMillis.put(member.name, millis);
             }
         }
     }
 
-    private static void lose(Simulation.World world) {
+    private static void injectFaults(PlacementSimulation.World world) {
         RandomGenerator random = world.random();
-        Disturbance disturbance = world.disturbance();
-        SimulatedMember member =
+        FaultTrigger faultTrigger = world.faultTrigger();
+        MemberModel member =
                 world.fleet().members().get(random.nextInt(world.fleet().members().size()));
-        if (disturbance.strikes(Fault.MEMBERS_FAIL, 4) && member.answers) {
+        if (faultTrigger.fires(SimulatedFault.MEMBERS_FAIL, 4) && member.reachable) {
             fail(world, member, random.nextBoolean());
-            world.agenda()
-                    .after(Duration.ofSeconds(random.nextInt(120)), () -> comeBack(world, member));
+            world.clock()
+                    .scheduleAfter(Duration.ofSeconds(random.nextInt(120)), () -> reconnect(world, member));
         }
-        if (disturbance.strikes(Fault.CAPACITY_CHANGES, 4)) {
+        if (faultTrigger.fires(SimulatedFault.CAPACITY_CHANGES, 4)) {
             changeCapacity(world, member);
         }
-        if (disturbance.strikes(Fault.LATENCY_CHANGES, 4)) {
-            member.latency.replaceAll((to, millis) -> 1.0 + random.nextInt(300));
+        if (faultTrigger.fires(SimulatedFault.LATENCY_CHANGES, 4)) {
+            member.latencyMillis.replaceAll((to, millis) -> 1.0 + random.nextInt(300));
         }
-        if (disturbance.strikes(Fault.TAINTS_CHANGE, 5)) {
-            taint(
+        if (faultTrigger.fires(SimulatedFault.TAINTS_CHANGE, 5)) {
+            setTaints(
                     world,
                     member,
                     random.nextBoolean()
                             ? List.of(
                                     new Taint(
-                                            Users.TAINT,
+                                            SimulatedUsers.TAINT_KEY,
                                             "",
                                             random.nextBoolean()
                                                     ? Taint.Effect.NoExecute
                                                     : Taint.Effect.NoSchedule))
                             : List.of());
         }
-        if (disturbance.strikes(Fault.LEADER_CHANGES, 8)) {
+        if (faultTrigger.fires(SimulatedFault.LEADER_CHANGES, 8)) {
             world.changeLeader();
         }
     }
 
-    private static void fail(Simulation.World world, SimulatedMember member, boolean crashes) {
-        world.journal().note(member.name + (crashes ? " crashes" : " becomes unreachable"));
-        member.answers = false;
-        member.silentSince = world.agenda().now();
+    private static void fail(PlacementSimulation.World world, MemberModel member, boolean crashes) {
+        world.trace().add(member.name + (crashes ? " crashes" : " becomes unreachable"));
+        member.reachable = false;
+        member.unreachableSince = world.clock().now();
         if (crashes) {
             member.crash();
         }
     }
 
-    private static void comeBack(Simulation.World world, SimulatedMember member) {
-        if (!member.answers) {
-            world.journal().note(member.name + " is reachable again");
-            member.answers = true;
-            member.silentSince = Instant.MAX;
+    private static void reconnect(PlacementSimulation.World world, MemberModel member) {
+        if (!member.reachable) {
+            world.trace().add(member.name + " is reachable again");
+            member.reachable = true;
+            member.unreachableSince = Instant.MAX;
         }
     }
 
-    private static void changeCapacity(Simulation.World world, SimulatedMember member) {
+    private static void changeCapacity(PlacementSimulation.World world, MemberModel member) {
         RandomGenerator random = world.random();
-        int number = random.nextInt(member.machines.size());
+        int nodeIndex = random.nextInt(member.nodes.size());
         switch (random.nextInt(3)) {
             case 0 -> {
-                if (member.machines.size() > 1) {
-                    world.journal().note(member.name + " loses a node");
-                    member.machines.remove(number);
+                if (member.nodes.size() > 1) {
+                    world.trace().add(member.name + " loses a node");
+                    member.nodes.remove(nodeIndex);
                 }
             }
             case 1 -> {
-                world.journal().note(member.name + " gains a node");
-                member.add(machine(2 + random.nextInt(7)));
+                world.trace().add(member.name + " gains a node");
+                member.addNode(nodeCapacity(2 + random.nextInt(7)));
             }
             default -> {
-                Machine machine = member.machines.get(number);
-                long cores = machine.foreign.equals(ResourceVector.ZERO) ? 1 : 0;
-                ResourceVector foreign =
+                NodeModel node = member.nodes.get(nodeIndex);
+                long cores = node.unmanagedUsage.equals(ResourceVector.ZERO) ? 1 : 0;
+                ResourceVector unmanagedUsage =
                         new ResourceVector(
                                 Millicores.ofCores(cores),
                                 Bytes.ofGibi(cores),
                                 Bytes.ZERO,
                                 cores,
                                 Map.of());
-                if (machine.free().plus(machine.foreign).covers(foreign)) {
-                    world.journal().note(member.name + " has unmanaged pods: " + cores);
-                    machine.foreign = foreign;
+                if (node.free().plus(node.unmanagedUsage).covers(unmanagedUsage)) {
+                    world.trace().add(member.name + " has unmanaged pods: " + cores);
+                    node.unmanagedUsage = unmanagedUsage;
                 }
             }
         }
     }
 
-    private static void taint(Simulation.World world, SimulatedMember member, List<Taint> taints) {
+    private static void setTaints(PlacementSimulation.World world, MemberModel member, List<Taint> taints) {
         member.taints = taints;
         world.fleet().writeSpec(member);
     }
@@ -179,13 +179,13 @@ public final class JoinPlaceLoseRecover implements Scenario {
     /**
  * Stops injecting faults and reconnects the members. One run in three leaves the first member as it is.
  */
-    private static void recover(Simulation.World world) {
-        world.disturbance().end();
-        List<SimulatedMember> members = world.fleet().members();
+    private static void recover(PlacementSimulation.World world) {
+        world.faultTrigger().disable();
+        List<MemberModel> members = world.fleet().members();
         boolean oneStaysLost = world.random().nextInt(3) == 0;
         for (int i = 0; i < members.size(); i++) {
             if (i > 0 || !oneStaysLost) {
-                comeBack(world, members.get(i));
+                reconnect(world, members.get(i));
             }
         }
     }

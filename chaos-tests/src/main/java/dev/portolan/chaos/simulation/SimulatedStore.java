@@ -1,12 +1,12 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.control.state.Applied;
-import dev.portolan.control.state.Command;
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Limits;
-import dev.portolan.control.state.Request;
+import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.Result;
+import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
@@ -27,18 +27,18 @@ import java.util.random.RandomGenerator;
  * The real state machine without Raft, with optional duplication of requests. Every change is traced and passed to the invariant checks before listeners see it.
  */
 final class SimulatedStore {
-    private static final int HISTORY = 200_000;
+    private static final int HISTORY_CHANGES = 200_000;
     private static final int REPEATED_ONE_IN = 4;
 
-    private final Agenda agenda;
-    private final Journal journal;
-    private final Disturbance disturbance;
+    private final SimulationClock clock;
+    private final SimulationTrace trace;
+    private final FaultTrigger faultTrigger;
     private final RandomGenerator random;
-    private final boolean checkingRoom;
+    private final boolean checkCapacity;
     private final List<Consumer<List<WatchEvent>>> listeners = new ArrayList<>();
-    private final Consumer<Change> check;
+    private final Consumer<Change> invariantCheck;
     private FederationState state =
-            FederationState.empty(Limits.INITIAL.withHistoryChanges(HISTORY));
+            FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_CHANGES));
     private long sequence;
 
     /**
@@ -48,21 +48,21 @@ final class SimulatedStore {
 
     /**
  * Creates an empty store.
- * @param checkingRoom whether commits are checked against capacity; false makes the store faulty on purpose
+ * @param checkCapacity whether commits are checked against capacity; false makes the store faulty on purpose
  */
     SimulatedStore(
-            Agenda agenda,
-            Journal journal,
-            Disturbance disturbance,
+            SimulationClock clock,
+            SimulationTrace trace,
+            FaultTrigger faultTrigger,
             RandomGenerator random,
-            boolean checkingRoom,
-            Consumer<Change> check) {
-        this.agenda = agenda;
-        this.journal = journal;
-        this.disturbance = disturbance;
+            boolean checkCapacity,
+            Consumer<Change> invariantCheck) {
+        this.clock = clock;
+        this.trace = trace;
+        this.faultTrigger = faultTrigger;
         this.random = random;
-        this.checkingRoom = checkingRoom;
-        this.check = check;
+        this.checkCapacity = checkCapacity;
+        this.invariantCheck = invariantCheck;
     }
 
     FederationState state() {
@@ -74,11 +74,11 @@ final class SimulatedStore {
     }
 
     void beginTerm(Term term) {
-        apply(new Command.BeginTerm(term));
+        apply(new StoreCommand.BeginTerm(term));
     }
 
     WriteOutcome write(Write write) {
-        return ((Result.Wrote) apply(new Command.Transact(List.of(write)))).outcome();
+        return ((StoreResult.WriteResult) apply(new StoreCommand.Transact(List.of(write)))).outcome();
     }
 
     /** Creates or replaces an object, whatever its revision. */
@@ -90,40 +90,40 @@ final class SimulatedStore {
     }
 
     PlanCommitter.Outcome commit(PlanCommitter.Commit commit) {
-        if (!checkingRoom) {
+        if (!checkCapacity) {
             put(commit.key(), commit.placement());
             return new PlanCommitter.Committed(state.revision());
         }
-        return ((Result.Planned) apply(new Command.CommitPlan(commit))).outcome();
+        return ((StoreResult.PlanResult) apply(new StoreCommand.CommitPlan(commit))).outcome();
     }
 
-    private Result apply(Command command) {
-        Request request = new Request(new RequestId("simulation", ++sequence), command);
-        Result result = apply(request);
-        if (disturbance.strikes(Fault.REQUESTS_REPEATED, REPEATED_ONE_IN)) {
-            agenda.after(Duration.ofMillis(random.nextInt(2_000)), () -> apply(request));
+    private StoreResult apply(StoreCommand command) {
+        CommandRequest request = new CommandRequest(new RequestId("simulation", ++sequence), command);
+        StoreResult result = apply(request);
+        if (faultTrigger.fires(SimulatedFault.REQUESTS_REPEATED, REPEATED_ONE_IN)) {
+            clock.scheduleAfter(Duration.ofMillis(random.nextInt(2_000)), () -> apply(request));
         }
         return result;
     }
 
-    private Result apply(Request request) {
-        Applied applied = state.apply(request);
-        state = applied.next();
-        for (WatchEvent event : applied.events()) {
-            journal.note(line(event));
-            check.accept(new Change(event, state));
+    private StoreResult apply(CommandRequest request) {
+        StateTransition stateTransition = state.apply(request);
+        state = stateTransition.next();
+        for (WatchEvent event : stateTransition.events()) {
+            trace.add(describe(event));
+            invariantCheck.accept(new Change(event, state));
         }
-        if (!applied.events().isEmpty()) {
-            listeners.forEach(listener -> listener.accept(applied.events()));
+        if (!stateTransition.events().isEmpty()) {
+            listeners.forEach(listener -> listener.accept(stateTransition.events()));
         }
-        return applied.result();
+        return stateTransition.result();
     }
 
-    private static String line(WatchEvent event) {
+    private static String describe(WatchEvent event) {
         Document content = event.object().content();
-        String head = event.revision() + " " + event.type() + " " + event.object().key();
+        String prefix = event.revision() + " " + event.type() + " " + event.object().key();
         return event.object().key().type().equals(ResourceType.PLACEMENTS)
-                ? head
+                ? prefix
                         + " "
                         + content.at("spec", "clusters")
                         + " unplaced="
@@ -131,6 +131,6 @@ final class SimulatedStore {
                         + " \""
                         + content.text("status", "reason")
                         + "\""
-                : head;
+                : prefix;
     }
 }

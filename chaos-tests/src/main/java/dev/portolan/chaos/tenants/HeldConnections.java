@@ -33,10 +33,10 @@ final class HeldConnections implements AutoCloseable {
     private static final Duration MAX_HEADER_TIME = Duration.ofSeconds(60);
 
     private final SharedFederation federation;
-    private final Deque<HalfHeader> halfHeaders = new ArrayDeque<>();
-    private @Nullable HttpClient watches;
+    private final Deque<PartialRequest> partialRequests = new ArrayDeque<>();
+    private @Nullable HttpClient watchClient;
 
-    private record HalfHeader(Socket socket, long openedNanos) {}
+    private record PartialRequest(Socket socket, long openedNanos) {}
 
     HeldConnections(SharedFederation federation) {
         this.federation = federation;
@@ -56,7 +56,7 @@ final class HeldConnections implements AutoCloseable {
                                         .setProtocolVersion(HttpVersion.HTTP_2)
                                         .setHttp2MultiplexingLimit(WATCHES / CONNECTIONS),
                                 new PoolOptions().setHttp2MaxSize(CONNECTIONS));
-        watches = http;
+        watchClient = http;
         String token = federation.client(SharedFederation.ATTACKER).token();
         List<Future<HttpClientResponse>> responses = new ArrayList<>();
         for (int i = 0; i < WATCHES; i++) {
@@ -68,7 +68,7 @@ final class HeldConnections implements AutoCloseable {
                                             .map(HeldConnections::leaveUnread)));
         }
         for (Future<HttpClientResponse> response : responses) {
-            new TenantClient.Reply(
+            new TenantClient.Response(
                             response.await(TenantClient.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                     .statusCode(),
                             "a watch")
@@ -85,18 +85,18 @@ final class HeldConnections implements AutoCloseable {
     /**
  * Sends an incomplete header on a new connection, and checks that the server has closed such connections that are older than {@link #MAX_HEADER_TIME}.
  */
-    void sendHalfHeader(int port) throws IOException {
+    void sendPartialHeader(int port) throws IOException {
         Socket socket =
                 federation
                         .tls()
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), port);
-        halfHeaders.add(new HalfHeader(socket, System.nanoTime()));
+        partialRequests.add(new PartialRequest(socket, System.nanoTime()));
         socket.setSoTimeout((int) TenantClient.TIMEOUT.toMillis());
         socket.getOutputStream().write("GET /version HTTP/1.1\r\nHost: po".getBytes(UTF_8));
-        while (System.nanoTime() - halfHeaders.element().openedNanos()
+        while (System.nanoTime() - partialRequests.element().openedNanos()
                 > MAX_HEADER_TIME.toNanos()) {
-            if (isOpen(halfHeaders.remove().socket())) {
+            if (isOpen(partialRequests.remove().socket())) {
                 throw new IllegalStateException(
                         "a connection with an incomplete header is still open after " + MAX_HEADER_TIME.toSeconds() + " s");
             }
@@ -114,16 +114,16 @@ final class HeldConnections implements AutoCloseable {
     }
 
     private void closeWatches() {
-        if (watches != null) {
-            watches.close().await();
-            watches = null;
+        if (watchClient != null) {
+            watchClient.close().await();
+            watchClient = null;
         }
     }
 
     @Override
     public void close() throws IOException {
         closeWatches();
-        for (HalfHeader held : halfHeaders) {
+        for (PartialRequest held : partialRequests) {
             held.socket().close();
         }
     }

@@ -65,7 +65,7 @@ final class HostileTenant implements AutoCloseable {
         try (connections) {
             do {
                 exhaustResources();
-                gainRights();
+                escalatePrivileges();
                 round++;
             } while (!stopping);
         } catch (IOException | InterruptedException e) {
@@ -77,7 +77,7 @@ final class HostileTenant implements AutoCloseable {
         attack(
                 "CEL memory bomb",
                 () ->
-                        refusedCel(
+                        expectCelRejected(
                                 "['"
                                         + "x".repeat(1_000)
                                         + "']"
@@ -86,13 +86,13 @@ final class HostileTenant implements AutoCloseable {
         attack(
                 "CEL time bomb",
                 () ->
-                        refusedCel(
+                        expectCelRejected(
                                 "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9)
                                         + "true"
                                         + ")".repeat(9)));
         attack(
                 "CEL regex bomb",
-                () -> refusedCel("cluster.name.matches('((a{1000}){1000}){1000}')"));
+                () -> expectCelRejected("cluster.name.matches('((a{1000}){1000}){1000}')"));
         attack("JSON patch that doubles 24 times", this::doublingPatch);
         attack("1,000 unread watches, then a large ConfigMap", this::unreadWatches);
         attack(
@@ -109,7 +109,7 @@ final class HostileTenant implements AutoCloseable {
                                         TenantObject.deployment(
                                                 ATTACKER, "exponent", "1e999999999", "1"))
                                 .expect(400, 422));
-        attack("incomplete header", () -> connections.sendHalfHeader(federation.apiPort(round)));
+        attack("incomplete header", () -> connections.sendPartialHeader(federation.apiPort(round)));
         attack(
                 "Secret that is not base64",
                 () ->
@@ -127,7 +127,7 @@ final class HostileTenant implements AutoCloseable {
         }
     }
 
-    private void gainRights() throws InterruptedException {
+    private void escalatePrivileges() throws InterruptedException {
         attack(
                 "policy that selects RoleBindings",
                 () ->
@@ -151,13 +151,13 @@ final class HostileTenant implements AutoCloseable {
                                 .client(ACCOMPLICE)
                                 .create(TenantObject.binding(ATTACKER, ATTACKER, "future-role"))
                                 .expect(403, 404)
-                                .saying("future-role"));
+                                .expectBodyContains("future-role"));
         attack(
                 "take over a DNS name",
                 () ->
                         client.create(TenantObject.dnsRecord(ATTACKER, "CNAME", "evil.example.net"))
                                 .expect(403, 422)
-                                .saying("www.example.org"));
+                                .expectBodyContains("www.example.org"));
         attack("gRPC ListNodes", this::listNodes);
     }
 
@@ -179,10 +179,10 @@ final class HostileTenant implements AutoCloseable {
         }
     }
 
-    private void refusedCel(String expression) throws IOException, InterruptedException {
+    private void expectCelRejected(String expression) throws IOException, InterruptedException {
         client.create(TenantObject.policy(ATTACKER, "bomb", expression))
                 .expect(422)
-                .saying("estimated cost");
+                .expectBodyContains("estimated cost");
     }
 
     private void doublingPatch() throws IOException, InterruptedException {
@@ -210,10 +210,10 @@ final class HostileTenant implements AutoCloseable {
  */
     private void hugeWorkloads() throws IOException, InterruptedException {
         var overflowing = TenantObject.deployment(ATTACKER, "overflow", "100000", "9e15");
-        client.create(overflowing).expect(422).saying("cpu must be between");
+        client.create(overflowing).expect(422).expectBodyContains("cpu must be between");
         client.create(TenantObject.deployment(ATTACKER, "endless", "2147483647", "1m"))
                 .expect(422)
-                .saying("2147483647 replicas");
+                .expectBodyContains("2147483647 replicas");
         for (int i = 0; i < BACKLOG; i++) {
             client.create(TenantObject.deployment(ATTACKER, "huge-" + i, "150000", "1m"))
                     .expect(201);
@@ -223,18 +223,18 @@ final class HostileTenant implements AutoCloseable {
 
     private void fillNamespace() throws IOException, InterruptedException {
         List<String> stored = new ArrayList<>();
-        TenantClient.Reply reply;
+        TenantClient.Response response;
         do {
             var filler = TenantObject.configMap(ATTACKER, "filler-" + stored.size(), MEGABYTE);
-            reply = client.create(filler);
-            if (reply.status() == 201) {
+            response = client.create(filler);
+            if (response.status() == 201) {
                 stored.add(filler.path());
             }
-        } while (reply.status() == 201 && stored.size() < MAX_STORED_MEGABYTES);
+        } while (response.status() == 201 && stored.size() < MAX_STORED_MEGABYTES);
         for (String path : stored) {
             client.delete(path).expect(200);
         }
-        reply.expect(403).saying("exceeded quota");
+        response.expect(403).expectBodyContains("exceeded quota");
     }
 
     private void listNodes() throws IOException, InterruptedException {

@@ -22,7 +22,7 @@ final class MeasuringTenant {
     private final Consumer<String> findings;
     private int round;
 
-    record Phase(
+    record PhaseLatencies(
             int samples,
             double writeP50Millis,
             double writeP99Millis,
@@ -46,46 +46,46 @@ final class MeasuringTenant {
         this.findings = findings;
     }
 
-    Phase measure(Duration length) throws InterruptedException {
+    PhaseLatencies measure(Duration duration) throws InterruptedException {
         List<Long> writes = new ArrayList<>();
         List<Long> placements = new ArrayList<>();
-        long start = System.nanoTime();
-        for (long due = start;
-                System.nanoTime() - start < length.toNanos();
-                due += INTERVAL.toNanos()) {
-            TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        long startNanos = System.nanoTime();
+        for (long dueNanos = startNanos;
+                System.nanoTime() - startNanos < duration.toNanos();
+                dueNanos += INTERVAL.toNanos()) {
+            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             round++;
             try {
                 client.merge(TenantObject.configMap(VICTIM, "counter", Integer.toString(round)))
                         .expect(200);
-                writes.add(System.nanoTime() - due);
-                placements.add(placementNanos());
+                writes.add(System.nanoTime() - dueNanos);
+                placements.add(measurePlacementNanos());
             } catch (IOException | RuntimeException e) {
                 findings.accept("a request of the other tenant failed: " + e);
             }
         }
-        return new Phase(
+        return new PhaseLatencies(
                 placements.size(),
-                millis(writes, 0.5),
-                millis(writes, 0.99),
-                millis(placements, 0.5),
-                millis(placements, 0.99));
+                quantileMillis(writes, 0.5),
+                quantileMillis(writes, 0.99),
+                quantileMillis(placements, 0.5),
+                quantileMillis(placements, 0.99));
     }
 
-    private long placementNanos() throws IOException, InterruptedException {
+    private long measurePlacementNanos() throws IOException, InterruptedException {
         var deployment = TenantObject.deployment(VICTIM, "web-" + round, "2", "10m");
         String placement = deployment.name() + "-deployment";
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         String revision =
                 client.create(deployment).expect(201).json().text("metadata", "resourceVersion");
         client.watchUntil(PLACEMENTS, revision, placement);
-        long nanos = System.nanoTime() - start;
-        client.get(PLACEMENTS + "/" + placement).expect(200).saying("\"reason\":\"Placed\"");
+        long nanos = System.nanoTime() - startNanos;
+        client.get(PLACEMENTS + "/" + placement).expect(200).expectBodyContains("\"reason\":\"Placed\"");
         client.delete(deployment.path()).expect(200);
         return nanos;
     }
 
-    private static double millis(List<Long> nanos, double quantile) {
+    private static double quantileMillis(List<Long> nanos, double quantile) {
         return nanos.isEmpty()
                 ? Double.NaN
                 : nanos.stream().sorted().toList().get((int) Math.ceil(quantile * nanos.size()) - 1)

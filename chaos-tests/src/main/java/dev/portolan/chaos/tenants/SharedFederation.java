@@ -1,17 +1,17 @@
 package dev.portolan.chaos.tenants;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.chaos.control.Ports;
+import dev.portolan.chaos.control.LoopbackPorts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
-import dev.portolan.simulator.cluster.MemberPlan;
-import dev.portolan.simulator.network.Location;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
+import dev.portolan.simulator.network.CloudRegion;
 
 import io.vertx.core.Vertx;
 
@@ -49,27 +49,27 @@ final class SharedFederation implements AutoCloseable {
     private static final String ADMINISTRATOR = "administrator";
     private static final int NODES = 3;
     private static final int MEMBER_NETWORK = 39;
-    private static final Location PLACE = Location.parse("aws/eu-central-1");
+    private static final CloudRegion LOCATION = CloudRegion.parse("aws/eu-central-1");
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private final Path folder;
-    private final List<Integer> raftPorts = Ports.take(NODES);
-    private final List<Integer> apiPorts = Ports.take(NODES);
-    private final List<Integer> grpcPorts = Ports.take(NODES);
+    private final Path directory;
+    private final List<Integer> raftPorts = LoopbackPorts.allocate(NODES);
+    private final List<Integer> apiPorts = LoopbackPorts.allocate(NODES);
+    private final List<Integer> grpcPorts = LoopbackPorts.allocate(NODES);
     private final SSLContext tls;
     private final Map<String, TenantClient> clients = new TreeMap<>();
     private final List<Process> daemons = new CopyOnWriteArrayList<>();
     private final Vertx vertx = Vertx.vertx();
     private @Nullable SimulatedFleet fleet;
 
-    SharedFederation(Path folder) throws IOException {
-        this.folder = folder;
-        var _ = CertificateAuthority.in(folder.resolve("pki"), "portolan", InstantSource.system());
-        tls = Pem.trusting("the authority", Files.readString(folder.resolve("pki/ca.crt")));
+    SharedFederation(Path directory) throws IOException {
+        this.directory = directory;
+        var _ = CertificateAuthority.loadOrCreate(directory.resolve("pki"), "portolan", InstantSource.system());
+        tls = Pem.sslContextTrusting("the authority", Files.readString(directory.resolve("pki/ca.crt")));
         for (String user : List.of(ADMINISTRATOR, ATTACKER, ACCOMPLICE, VICTIM)) {
             String token = UUID.randomUUID().toString();
-            Files.writeString(folder.resolve(user + ".token"), token);
+            Files.writeString(directory.resolve(user + ".token"), token);
             clients.put(user, new TenantClient(tls, apiPorts, token, !user.equals(VICTIM)));
         }
     }
@@ -83,8 +83,8 @@ final class SharedFederation implements AutoCloseable {
         }
         fleet =
                 SimulatedFleet.start(
-                        new FleetPlan(MEMBER_NETWORK, false, PLACE, List.of(member(1), member(2))),
-                        folder.resolve("members"),
+                        new SimulatedFleetSpec(MEMBER_NETWORK, false, LOCATION, List.of(member(1), member(2))),
+                        directory.resolve("members"),
                         vertx,
                         InstantSource.system(),
                         new SecureRandom());
@@ -118,7 +118,7 @@ final class SharedFederation implements AutoCloseable {
     /**
  * Returns a message for each daemon that has exited.
  */
-    List<String> endedNodes() {
+    List<String> exitedNodes() {
         return IntStream.range(0, daemons.size())
                 .filter(node -> !daemons.get(node).isAlive())
                 .mapToObj(node ->
@@ -140,14 +140,14 @@ final class SharedFederation implements AutoCloseable {
                                 "{user: %s, tokenFile: \"%s\", groups: [\"%s\"]}"
                                         .formatted(
                                                 user,
-                                                folder.resolve(user + ".token"),
+                                                directory.resolve(user + ".token"),
                                                 user.equals(ADMINISTRATOR)
                                                         ? "system:masters"
                                                         : "tenants"))
                         .toList();
         Path settings =
                 Files.writeString(
-                        folder.resolve("n" + node + ".yaml"),
+                        directory.resolve("n" + node + ".yaml"),
                         """
                         node: {name: n%1$d, dataDir: "%2$s/n%1$d"}
                         control: {raft: "127.0.0.1:%3$d", peers: %4$s}
@@ -157,7 +157,7 @@ final class SharedFederation implements AutoCloseable {
                         """
                                 .formatted(
                                         node,
-                                        folder,
+                                        directory,
                                         raftPorts.get(node),
                                         peers,
                                         apiPort(node),
@@ -167,17 +167,17 @@ final class SharedFederation implements AutoCloseable {
         daemon.environment().remove("PORTOLAN_HEAP");
         daemon.environment().put("PORTOLAN_BUILD", "never");
         return daemon.redirectErrorStream(true)
-                .redirectOutput(folder.resolve("n" + node + ".log").toFile())
+                .redirectOutput(directory.resolve("n" + node + ".log").toFile())
                 .start();
     }
 
-    private static MemberPlan member(int index) {
-        return new MemberPlan(
+    private static SimulatedMemberSpec member(int index) {
+        return new SimulatedMemberSpec(
                 new ClusterName("member-" + index),
                 index,
-                PLACE,
+                LOCATION,
                 List.of("eu-central-1a"),
-                List.of(MemberPlan.NodeGroup.of("m6i.4xlarge", 3, 16, 64)),
+                List.of(SimulatedMemberSpec.NodeGroup.of("m6i.4xlarge", 3, 16, 64)),
                 List.of());
     }
 
@@ -203,7 +203,7 @@ final class SharedFederation implements AutoCloseable {
         create(cluster);
         awaitOnAllNodes(
                 cluster.path(),
-                found -> MemberCluster.read(found).isReady() && found.has("status", "nodeShapes"));
+                document -> MemberCluster.read(document).isReady() && document.has("status", "nodeShapes"));
     }
 
     private void addTenants() throws IOException, InterruptedException {
@@ -248,20 +248,20 @@ final class SharedFederation implements AutoCloseable {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         int confirmed = 0;
         while (confirmed < NODES) {
-            String last;
+            String lastResponse;
             try {
-                TenantClient.Reply reply = client(ADMINISTRATOR).get(path);
-                last = reply.toString();
+                TenantClient.Response response = client(ADMINISTRATOR).get(path);
+                lastResponse = response.toString();
                 confirmed =
-                        reply.status() == 200 && condition.test(reply.json()) ? confirmed + 1 : 0;
+                        response.status() == 200 && condition.test(response.json()) ? confirmed + 1 : 0;
             } catch (IOException e) {
-                last = e.toString();
+                lastResponse = e.toString();
                 confirmed = 0;
             }
-            if (System.nanoTime() - deadline > 0 || !endedNodes().isEmpty()) {
+            if (System.nanoTime() - deadline > 0 || !exitedNodes().isEmpty()) {
                 throw new IOException(
                         "%s did not become ready (%s); see the logs in %s"
-                                .formatted(path, last, folder));
+                                .formatted(path, lastResponse, directory));
             }
             if (confirmed == 0) {
                 Thread.sleep(POLL_INTERVAL);

@@ -36,12 +36,12 @@ final class TenantClient implements AutoCloseable {
     private int throttled;
 
     /** A response. Its checks throw {@link IllegalStateException}. */
-    record Reply(int status, String body) {
+    record Response(int status, String body) {
         Document json() {
             return Document.parse(body);
         }
 
-        Reply expect(Integer... statuses) {
+        Response expect(Integer... statuses) {
             if (!List.of(statuses).contains(status)) {
                 throw new IllegalStateException(
                         "expected HTTP %s, got %d: %s"
@@ -53,11 +53,11 @@ final class TenantClient implements AutoCloseable {
             return this;
         }
 
-        void saying(String words) {
-            if (!body.contains(words)) {
+        void expectBodyContains(String text) {
+            if (!body.contains(text)) {
                 throw new IllegalStateException(
                         "expected \"%s\" in %s"
-                                .formatted(words, MessageText.abbreviate(body, 300)));
+                                .formatted(text, MessageText.abbreviate(body, 300)));
             }
         }
     }
@@ -77,23 +77,23 @@ final class TenantClient implements AutoCloseable {
         return throttled;
     }
 
-    Reply get(String path) throws IOException, InterruptedException {
+    Response get(String path) throws IOException, InterruptedException {
         return send("GET", path, "application/json", "");
     }
 
-    Reply delete(String path) throws IOException, InterruptedException {
+    Response delete(String path) throws IOException, InterruptedException {
         return send("DELETE", path, "application/json", "");
     }
 
-    Reply create(TenantObject object) throws IOException, InterruptedException {
+    Response create(TenantObject object) throws IOException, InterruptedException {
         return send("POST", object.collection(), "application/json", object.json());
     }
 
-    Reply merge(TenantObject object) throws IOException, InterruptedException {
+    Response merge(TenantObject object) throws IOException, InterruptedException {
         return send("PATCH", object.path(), "application/merge-patch+json", object.json());
     }
 
-    Reply send(String method, String path, String contentType, String body)
+    Response send(String method, String path, String contentType, String body)
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + MAX_THROTTLING.toNanos();
         while (true) {
@@ -107,7 +107,7 @@ final class TenantClient implements AutoCloseable {
             if (response.statusCode() != 429
                     || !retriesThrottled
                     || System.nanoTime() - deadline > 0) {
-                return new Reply(response.statusCode(), response.body());
+                return new Response(response.statusCode(), response.body());
             }
             throttled++;
             Thread.sleep(RETRY_DELAY);
@@ -117,7 +117,7 @@ final class TenantClient implements AutoCloseable {
     /**
  * Watches a collection from a revision until a line contains {@code text}, for at most {@link #TIMEOUT}.
  */
-    void watchUntil(String collection, String revision, String words)
+    void watchUntil(String collection, String revision, String text)
             throws IOException, InterruptedException {
         String path =
                 collection
@@ -131,10 +131,10 @@ final class TenantClient implements AutoCloseable {
                         request(ports.get(requests % ports.size()), path).build(),
                         HttpResponse.BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {
-            if (lines.noneMatch(line -> line.contains(words))) {
+            if (lines.noneMatch(line -> line.contains(text))) {
                 throw new IOException(
                         "the watch of %s ended with HTTP %d before %s"
-                                .formatted(collection, response.statusCode(), words));
+                                .formatted(collection, response.statusCode(), text));
             }
         }
     }

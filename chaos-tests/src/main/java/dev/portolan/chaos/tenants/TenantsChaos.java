@@ -1,7 +1,7 @@
 package dev.portolan.chaos.tenants;
 
-import dev.portolan.chaos.control.Commit;
-import dev.portolan.chaos.control.Folders;
+import dev.portolan.chaos.control.GitCommit;
+import dev.portolan.chaos.control.DirectoryTrees;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +34,7 @@ public final class TenantsChaos implements Callable<Integer> {
                     + "\twrite_p99_quiet_ms\twrite_p99_attack_ms\tplacement_p99_quiet_ms"
                     + "\tplacement_p99_attack_ms\tcores\tcommit\tdetails\n";
     private static final int MAX_SLOWDOWN = 3;
-    private static final int SHOWN_FINDINGS = 20;
+    private static final int MAX_SHOWN_FINDINGS = 20;
 
     @Spec private CommandSpec spec;
 
@@ -51,7 +51,7 @@ public final class TenantsChaos implements Callable<Integer> {
     @Option(
             names = "--keep",
             description = "The directory that keeps logs and data after a failure.")
-    private Path keep = Path.of("chaos-tests", "target", "chaos");
+    private Path workDirectory = Path.of("chaos-tests", "target", "chaos");
 
     private final Set<String> findings = Collections.synchronizedSet(new LinkedHashSet<>());
 
@@ -59,16 +59,16 @@ public final class TenantsChaos implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path folder = keep.resolve("tenants").toAbsolutePath();
-        Folders.delete(folder);
-        Files.createDirectories(folder);
-        String figures;
-        try (var federation = new SharedFederation(folder)) {
+        Path directory = workDirectory.resolve("tenants").toAbsolutePath();
+        DirectoryTrees.delete(directory);
+        Files.createDirectories(directory);
+        String resultColumns;
+        try (var federation = new SharedFederation(directory)) {
             federation.start();
-            figures = run(federation);
-            findings.addAll(federation.endedNodes());
+            resultColumns = run(federation);
+            findings.addAll(federation.exitedNodes());
         }
-        List<String> shown = findings.stream().limit(SHOWN_FINDINGS).toList();
+        List<String> shown = findings.stream().limit(MAX_SHOWN_FINDINGS).toList();
         String outcome = findings.isEmpty() ? "ok" : "ANOMALY";
         if (!Files.exists(results)) {
             Files.writeString(results, HEADER);
@@ -79,30 +79,30 @@ public final class TenantsChaos implements Callable<Integer> {
                         .formatted(
                                 outcome,
                                 seconds,
-                                figures,
+                                resultColumns,
                                 Runtime.getRuntime().availableProcessors(),
-                                Commit.name(),
+                                GitCommit.describe(),
                                 String.join("; ", shown).replaceAll("\\s+", " ")),
                 StandardOpenOption.APPEND);
         shown.forEach(finding -> print("  ! " + finding));
         print(outcome);
         if (findings.isEmpty()) {
-            Folders.delete(folder);
+            DirectoryTrees.delete(directory);
         }
         return findings.isEmpty() ? 0 : 1;
     }
 
     private String run(SharedFederation federation) throws InterruptedException {
-        Duration length = Duration.ofSeconds(seconds);
+        Duration duration = Duration.ofSeconds(seconds);
         var victim = new MeasuringTenant(federation.client(SharedFederation.VICTIM), findings::add);
-        print("warm-up: " + victim.measure(length.dividedBy(2)));
-        MeasuringTenant.Phase quiet = victim.measure(length.dividedBy(3));
+        print("warm-up: " + victim.measure(duration.dividedBy(2)));
+        MeasuringTenant.PhaseLatencies quiet = victim.measure(duration.dividedBy(3));
         print("quiet:   " + quiet);
         var attacker = new HostileTenant(federation, findings::add);
-        MeasuringTenant.Phase attacked;
+        MeasuringTenant.PhaseLatencies attacked;
         try (attacker) {
             attacker.start();
-            attacked = victim.measure(length);
+            attacked = victim.measure(duration);
         }
         print("attack:  " + attacked);
         attacker.runs().forEach((name, count) -> print("%6d x %s".formatted(count, name)));
@@ -110,8 +110,8 @@ public final class TenantsChaos implements Callable<Integer> {
             findings.add(
                     "the quiet phase missed its request rate and is not a valid baseline; run longer, on an idle machine");
         }
-        compare("write", quiet.writeP99Millis(), attacked.writeP99Millis());
-        compare("placement", quiet.placementP99Millis(), attacked.placementP99Millis());
+        checkSlowdown("write", quiet.writeP99Millis(), attacked.writeP99Millis());
+        checkSlowdown("placement", quiet.placementP99Millis(), attacked.placementP99Millis());
         return String.format(
                 Locale.ROOT,
                 "%d\t%d\t%d\t%d\t%.1f\t%.1f\t%.1f\t%.1f",
@@ -125,7 +125,7 @@ public final class TenantsChaos implements Callable<Integer> {
                 attacked.placementP99Millis());
     }
 
-    private void compare(String operation, double quietMillis, double attackMillis) {
+    private void checkSlowdown(String operation, double quietMillis, double attackMillis) {
         if (attackMillis > MAX_SLOWDOWN * quietMillis) {
             findings.add(
                     String.format(

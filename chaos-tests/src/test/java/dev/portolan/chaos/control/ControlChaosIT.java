@@ -29,8 +29,8 @@ class ControlChaosIT {
     @TempDir private Path scratch;
 
     @BeforeAll
-    static void build(@TempDir Path folder) throws Exception {
-        library = PreloadLibrary.build(Path.of("src/main/c/powercut.c"), folder);
+    static void buildPreloadLibrary(@TempDir Path directory) throws Exception {
+        library = PreloadLibrary.build(Path.of("src/main/c/powercut.c"), directory);
     }
 
     @ParameterizedTest
@@ -44,44 +44,44 @@ class ControlChaosIT {
         "DEPOSED_BY_PARTITION, 7",
         "DEPOSED_BY_PAUSE, 8",
     })
-    void losesNothingAndExplainsEverything(Kind kind, long seed) throws Exception {
+    void losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind kind, long seed) throws Exception {
         requirePrograms(kind);
-        RoundResult result = new Round(kind, seed, scratch, library).run();
+        RoundResult result = new ChaosRound(kind, seed, scratch, library).run();
 
-        note(result);
+        writeSummary(result);
         assertThat(result.anomalies()).as("%s, seed %d: %s", kind, seed, result.events()).isEmpty();
-        assertThat(result.acknowledged()).isGreaterThan(150);
+        assertThat(result.acknowledgedWrites()).isGreaterThan(150);
     }
 
     @Test
-    void noticesAPowerCutWhereSyncsAreForgotten() throws Exception {
-        requirePrograms(Kind.POWER_CUT);
-        RoundResult result = new Round(Kind.POWER_CUT, 2, scratch, library).withLyingDisks().run();
+    void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
+        requirePrograms(FaultKind.POWER_CUT);
+        RoundResult result = new ChaosRound(FaultKind.POWER_CUT, 2, scratch, library).withIgnoredSyncs().run();
 
         assertThat(result.anomalies())
-                .anySatisfy(it -> assertThat(it).contains("lost acknowledged writes"))
-                .anySatisfy(it -> assertThat(it).contains("not shown to be linearizable"));
+                .anySatisfy(anomaly -> assertThat(anomaly).contains("lost acknowledged writes"))
+                .anySatisfy(anomaly -> assertThat(anomaly).contains("not shown to be linearizable"));
     }
 
-    private static void requirePrograms(Kind kind) {
+    private static void requirePrograms(FaultKind kind) {
         ExternalPrograms.require("kill");
-        if (kind.needsDisks()) {
+        if (kind.needsPreloadLibrary()) {
             ExternalPrograms.require("gcc");
             assumeTrue(library.isPresent(), "simulated power cuts need Linux");
         }
     }
 
-    private static void note(RoundResult result) throws IOException {
-        Path folder = Files.createDirectories(Path.of("target", "summary"));
+    private static void writeSummary(RoundResult result) throws IOException {
+        Path directory = Files.createDirectories(Path.of("target", "summary"));
         Files.writeString(
-                folder.resolve("control-" + result.kind() + ".txt"),
+                directory.resolve("control-" + result.kind() + ".txt"),
                 "control %s seed %d: %d writes acknowledged, %d operations, %d anomalies, %d s%n"
                         .formatted(
                                 result.kind(),
                                 result.seed(),
-                                result.acknowledged(),
+                                result.acknowledgedWrites(),
                                 result.operations(),
                                 result.anomalies().size(),
-                                result.took().toSeconds()));
+                                result.duration().toSeconds()));
     }
 }

@@ -18,25 +18,25 @@ class FuzzedServerIT {
 
     @Test
     @Timeout(300)
-    void staysWellWhateverItIsSent(@TempDir Path folder) throws Exception {
+    void survivesFuzzedPacketsAndSendsOnlyValidResponses(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("portolan.seed", 1);
-        try (FuzzedServer server = FuzzedServer.start(folder)) {
-            FuzzRound.Result result = new FuzzRound(server, seed, PACKETS).run();
+        try (FuzzedServer server = FuzzedServer.start(directory)) {
+            DnsFuzzRound.Result result = new DnsFuzzRound(server, seed, PACKETS).run();
 
-            note(result);
+            writeSummary(result);
             assertThat(result.findings()).as("seed %d", seed).isEmpty();
-            assertThat(result.replies()).isGreaterThan(PACKETS / 2);
+            assertThat(result.responses()).isGreaterThan(PACKETS / 2);
         }
     }
 
-    private static void note(FuzzRound.Result result) throws IOException {
+    private static void writeSummary(DnsFuzzRound.Result result) throws IOException {
         Files.writeString(
                 Files.createDirectories(Path.of("target", "summary")).resolve("dns-fuzzed.txt"),
                 "dns seed %d: %d fuzzed packets, %d responses, %d findings%n"
                         .formatted(
                                 result.seed(),
                                 result.packets(),
-                                result.replies(),
+                                result.responses(),
                                 result.findings().size()));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +15,10 @@ import java.util.List;
 @EndToEnd
 class AdoptionIT {
     private final TestNamespace namespace;
-    private final Kubectl control;
-    private final Kubectl alpha;
+    private final LabKubectl control;
+    private final LabKubectl alpha;
 
-    AdoptionIT(Federation federation) {
+    AdoptionIT(LabFederation federation) {
         namespace = TestNamespace.create(federation, "adoption");
         control = namespace.control();
         alpha = namespace.member("alpha");
@@ -32,16 +32,16 @@ class AdoptionIT {
     @Test
     void aWorkloadIsAdoptedWhereItRunsAndNothingIsDeleted() {
         alpha.run("create", "namespace", namespace.name());
-        String marks =
+        String ownershipMetadata =
                 """
                 labels: {portolan.dev/federation: lost}, \
                 annotations: {portolan.dev/revision: "999999999", portolan.dev/term: "9999"}\
                 """;
-        alpha.apply(deployment("web", 2, marks) + deployment("forgotten", 0, marks));
+        alpha.apply(deployment("web", 2, ownershipMetadata) + deployment("forgotten", 0, ownershipMetadata));
         alpha.run("rollout", "status", "deployment/web", "--timeout=2m");
         List<String> pods = namespace.inMembers("get", "pods", "-o=name");
 
-        namespace.policy(
+        namespace.applyPolicy(
                 "all",
                 "replicas: {mode: Divide, division: Even, avoidDisruption: true}",
                 "apps/v1 Deployment");

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -26,7 +26,7 @@ class AllInterfacesIT {
     private static final String NAMESPACE = "all-interfaces";
     private static final List<Integer> NODES = List.of(1, 2, 3);
 
-    private static final String POLICY_AND_NAME =
+    private static final String POLICY_AND_DNS_MANIFESTS =
             TestNamespace.policyManifest(
                             "shop",
                             TestNamespace.withFailover(TestNamespace.EVENLY, 5),
@@ -75,25 +75,25 @@ class AllInterfacesIT {
                       env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
             """;
 
-    private final Federation federation;
+    private final LabFederation federation;
     private final List<Runnable> cleanups = new ArrayList<>();
 
-    AllInterfacesIT(Federation federation) {
+    AllInterfacesIT(LabFederation federation) {
         this.federation = federation;
     }
 
     @Test
-    void aWatchAndAGlobalNameSurviveTheLeaderAndAMember(@TempDir Path folder) throws Exception {
+    void watchAndGlobalNameSurviveLossOfLeaderAndMember(@TempDir Path directory) throws Exception {
         assumeTrue(federation.controlNodes() == 3, "needs scripts/lab up --control-nodes 3");
         int leader = leader();
         List<Integer> survivors = NODES.stream().filter(node -> node != leader).toList();
-        Kubectl control = federation.control(survivors.getFirst()).in(NAMESPACE);
+        LabKubectl control = federation.control(survivors.getFirst()).in(NAMESPACE);
         control.run("create", "namespace", NAMESPACE);
         cleanups.add(() -> control.run("delete", "namespace", NAMESPACE, "--wait=false"));
-        control.apply(POLICY_AND_NAME);
+        control.apply(POLICY_AND_DNS_MANIFESTS);
 
-        Path output = folder.resolve("output");
-        Process program = startProgram(output, leader, survivors);
+        Path output = directory.resolve("output");
+        Process grpcClient = startGrpcClient(output, leader, survivors);
         eventually(() ->
                 assertThat(output)
                         .content()
@@ -122,7 +122,7 @@ class AllInterfacesIT {
         eventually(() -> assertThat(readyReplicas("alpha") + readyReplicas("gamma")).isEqualTo(3));
 
         control.run("delete", "deployment/shop", "--wait=false");
-        assertThat(program.waitFor(Duration.ofMinutes(1))).as("the gRPC client exits").isTrue();
+        assertThat(grpcClient.waitFor(Duration.ofMinutes(1))).as("the gRPC client exits").isTrue();
         assertThat(Files.readAllLines(output))
                 .endsWith("removed")
                 .filteredOn(line -> line.startsWith("revision"))
@@ -147,10 +147,10 @@ class AllInterfacesIT {
     /**
  * Starts {@link PlaceAndWatch}. The client connects to the leader first, so losing the leader breaks its watch.
  */
-    private Process startProgram(Path output, int leader, List<Integer> others) throws IOException {
+    private Process startGrpcClient(Path output, int leader, List<Integer> others) throws IOException {
         Path data = federation.controlKubeconfig(1).getParent();
         List<String> command =
-                federation.inside(
+                federation.inLabNetwork(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -162,20 +162,20 @@ class AllInterfacesIT {
                         address(leader) + ":8444",
                         address(others.getFirst()) + ":8444",
                         address(others.getLast()) + ":8444");
-        Process program =
+        Process grpcClient =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();
-        cleanups.add(program::destroyForcibly);
-        return program;
+        cleanups.add(grpcClient::destroyForcibly);
+        return grpcClient;
     }
 
     /**
  * Sets and returns the Service's load balancer address. The lab has no load balancer controller, so this uses a node address, which kube-proxy serves.
  */
     private String provideLoadBalancer(String name) {
-        Kubectl member = federation.member(name).in(NAMESPACE);
+        LabKubectl member = federation.member(name).in(NAMESPACE);
         String address =
                 member.field(
                         "nodes", "{.items[0].status.addresses[?(@.type=='InternalIP')].address}");
@@ -225,7 +225,7 @@ class AllInterfacesIT {
     }
 
     private String run(String... command) {
-        return CommandResult.of(federation.inside(command), "").success();
+        return CommandResult.run(federation.inLabNetwork(command), "").success();
     }
 
     private static String address(int node) {

@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.List;
 
 /** The exit code and output of a finished process. */
-record CommandResult(List<String> command, int exit, String out, String err) {
-    private static final Duration DEADLINE = Duration.ofMinutes(8);
+record CommandResult(List<String> command, int exitCode, String out, String err) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     /**
  * Runs a command with {@code input} as its standard input, and waits for it to exit.
  */
-    static CommandResult of(List<String> command, String input) {
+    static CommandResult run(List<String> command, String input) {
         try {
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);
             Path out = Files.createTempFile("e2e", ".out");
@@ -29,7 +29,7 @@ record CommandResult(List<String> command, int exit, String out, String err) {
             builder.environment().put("PORTOLAN_BUILD", "never");
             Process process = builder.start();
             try {
-                assertThat(process.waitFor(DEADLINE)).as("%s exits in time", command).isTrue();
+                assertThat(process.waitFor(TIMEOUT)).as("%s exits in time", command).isTrue();
                 return new CommandResult(
                         command, process.exitValue(), Files.readString(out), Files.readString(err));
             } finally {
@@ -48,7 +48,7 @@ record CommandResult(List<String> command, int exit, String out, String err) {
 
     /** Returns the stripped standard output, and fails the test unless the exit code is 0. */
     String success() {
-        assertThat(exit).as("%s printed:%n%s%s", String.join(" ", command), out, err).isZero();
+        assertThat(exitCode).as("%s printed:%n%s%s", String.join(" ", command), out, err).isZero();
         return out.strip();
     }
 }

@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a test class that runs on real Kubernetes clusters. Its constructor and methods may take a
- * {@link Federation}. All such classes share one federation, so each uses its own namespaces and
+ * {@link LabFederation}. All such classes share one federation, so each uses its own namespaces and
  * restores what it breaks. One instance runs all tests of a class.
  */
 @Target(ElementType.TYPE)

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 @EndToEnd
 class FailoverIT {
 
-    private static final String EVEN = "alpha beta gamma 2 2 2";
+    private static final String EVEN_PLACEMENT = "alpha beta gamma 2 2 2";
     private static final String DEPLOYMENT =
             """
             apiVersion: apps/v1
@@ -44,11 +44,11 @@ class FailoverIT {
                     readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 10}
             """;
 
-    private final Federation federation;
+    private final LabFederation federation;
     private final TestNamespace namespace;
-    private final Kubectl control;
+    private final LabKubectl control;
 
-    FailoverIT(Federation federation) {
+    FailoverIT(LabFederation federation) {
         this.federation = federation;
         this.namespace = TestNamespace.create(federation, "failover");
         this.control = namespace.control();
@@ -56,7 +56,7 @@ class FailoverIT {
 
     @BeforeAll
     void deploy() {
-        namespace.policy(
+        namespace.applyPolicy(
                 "web", TestNamespace.withFailover(TestNamespace.EVENLY, 0), "apps/v1 Deployment");
         control.apply(DEPLOYMENT);
         awaitHealth();
@@ -115,7 +115,7 @@ class FailoverIT {
     void movesNothingWhileOnlyTheApiServerIsUnreachable() {
         firewall("-I");
         try {
-            awaitWithoutAMove("alpha", "Serving", "True ReachedByPeers");
+            awaitConditionWithoutFailover("alpha", "Serving", "True ReachedByPeers");
             assertThat(federation.condition("alpha", "Ready")).startsWith("False Unreachable");
         } finally {
             firewall("-D");
@@ -129,7 +129,7 @@ class FailoverIT {
         lost.forEach(member -> federation.lab("cut", member));
         try {
             lost.forEach(member ->
-                    awaitWithoutAMove(member, "Serving", "Unknown MostMembersLost 2 of 3"));
+                    awaitConditionWithoutFailover(member, "Serving", "Unknown MostMembersLost 2 of 3"));
         } finally {
             lost.forEach(member -> federation.lab("heal", member));
         }
@@ -138,12 +138,12 @@ class FailoverIT {
     @Test
     @Tag("long")
     void movesNothingWhenTheAgentDiesOrIsUninstalled() {
-        Kubectl gamma = federation.member("gamma").in("portolan-system");
+        LabKubectl gamma = federation.member("gamma").in("portolan-system");
         gamma.run("scale", "deployment/portolan-agent", "--replicas=0");
         try {
-            awaitWithoutAMove("gamma", "AgentReady", "False HeartbeatLost");
+            awaitConditionWithoutFailover("gamma", "AgentReady", "False HeartbeatLost");
             gamma.run("delete", "lease/portolan-agent");
-            awaitWithoutAMove("gamma", "AgentReady", "False NoAgent");
+            awaitConditionWithoutFailover("gamma", "AgentReady", "False NoAgent");
             assertThat(federation.condition("gamma", "Ready")).startsWith("True");
         } finally {
             gamma.run("scale", "deployment/portolan-agent", "--replicas=1");
@@ -152,14 +152,14 @@ class FailoverIT {
 
     @Test
     void movesNothingWhenTheCredentialsAreRefused() {
-        Kubectl system = federation.control().in("portolan-system");
+        LabKubectl system = federation.control().in("portolan-system");
         String secret =
                 "secret/" + control.field("membercluster/alpha", "{.spec.credentialsRef.name}");
         String token = system.field(secret, "{.data.token}");
         system.run(
                 "patch", secret, "--type=merge", "-p", "{\"data\":{\"token\":\"ZXhwaXJlZA==\"}}");
         try {
-            awaitWithoutAMove("alpha", "Serving", "True ApiServerAlive");
+            awaitConditionWithoutFailover("alpha", "Serving", "True ApiServerAlive");
             assertThat(federation.condition("alpha", "Ready"))
                     .startsWith("False CredentialsInvalid Unauthorized (HTTP 401); run");
         } finally {
@@ -172,7 +172,7 @@ class FailoverIT {
         }
     }
 
-    private void awaitWithoutAMove(String member, String type, String expected) {
+    private void awaitConditionWithoutFailover(String member, String type, String expected) {
         eventually(() -> assertThat(federation.condition(member, type)).startsWith(expected));
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofSeconds(30))
@@ -183,7 +183,7 @@ class FailoverIT {
                                                 "placement/web-deployment",
                                                 "{.spec.clusters[*].cluster}"
                                                         + " {.spec.clusters[*].replicas}"))
-                                .isEqualTo(EVEN));
+                                .isEqualTo(EVEN_PLACEMENT));
     }
 
     private void firewall(String action) {

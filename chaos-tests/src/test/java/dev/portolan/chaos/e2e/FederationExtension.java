@@ -4,12 +4,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 
-/** Opens the shared {@link Federation} on first use. JUnit closes it after the last test. */
-final class FederationExtension extends TypeBasedParameterResolver<Federation> {
+/** Opens the shared {@link LabFederation} on first use. JUnit closes it after the last test. */
+final class FederationExtension extends TypeBasedParameterResolver<LabFederation> {
     @Override
-    public Federation resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    public LabFederation resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(Federation.class, _ -> Federation.open(), Federation.class);
+                .computeIfAbsent(LabFederation.class, _ -> LabFederation.open(), LabFederation.class);
     }
 }

@@ -11,26 +11,26 @@ import java.io.IOException;
  */
 @EndToEnd
 class GettingStartedIT {
-    private final Federation federation;
+    private final LabFederation federation;
 
-    GettingStartedIT(Federation federation) {
+    GettingStartedIT(LabFederation federation) {
         this.federation = federation;
     }
 
     @Test
-    void aServiceRunsOnAllMembersAnswersByNameAndSurvivesAPowerCut() throws IOException {
+    void serviceRunsOnAllMembersResolvesInDnsAndSurvivesPowerCut() throws IOException {
         federation.awaitHealthy();
         try (var web = WebExample.deploy(federation, "getting-started")) {
             federation
                     .control()
                     .in(web.namespace())
                     .run("rollout", "status", "deployment/web", "--timeout=2m");
-            web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+            web.awaitResponsesFrom("alpha", "alpha", "beta", "gamma");
 
             federation.lab("stop", "beta");
             try {
                 web.awaitReplicasOn("alpha", "gamma");
-                web.awaitAnswers("alpha", "alpha", "gamma");
+                web.awaitResponsesFrom("alpha", "alpha", "gamma");
                 assertThat(federation.portolan("status").success())
                         .containsPattern("alpha +Ready +Push +Ready +region-1")
                         .contains("(leader)", "beta: Serving=False");

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,15 +49,15 @@ class ImageIT {
             """;
 
     @Test
-    void theResolverForwardsToTheDaemon(Federation federation) {
-        Kubectl alpha = federation.member("alpha").in("image");
+    void theResolverForwardsToTheDaemon(LabFederation federation) {
+        LabKubectl alpha = federation.member("alpha").in("image");
         try {
             alpha.apply(MANIFESTS);
             CommandResult ready =
                     alpha.attempt("wait", "--for=condition=Ready", "pod/portolan", "--timeout=90s");
             String log = alpha.run("logs", "portolan", "--all-containers");
             assertThat(log).contains("event=api_started").doesNotContain("Exception", "Error");
-            assertThat(ready.exit()).as(alpha.run("describe", "pod/portolan") + log).isZero();
+            assertThat(ready.exitCode()).as(alpha.run("describe", "pod/portolan") + log).isZero();
             String address = alpha.field("pod/portolan", "{.status.podIP}");
             eventually(() ->
                     assertThat(

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,10 +17,10 @@ import java.util.List;
 @EndToEnd
 class JobsIT {
     private final TestNamespace namespace;
-    private final Kubectl control;
-    private final Kubectl alpha;
+    private final LabKubectl control;
+    private final LabKubectl alpha;
 
-    JobsIT(Federation federation) {
+    JobsIT(LabFederation federation) {
         namespace = TestNamespace.create(federation, "jobs");
         control = namespace.control();
         alpha = namespace.member("alpha");
@@ -66,7 +66,7 @@ class JobsIT {
     }
 
     @Test
-    void aFailedJobSaysWhyAndItsReplacementRuns() {
+    void failedJobReportsItsReasonAndCanBeRecreated() {
         placeOn("alpha");
         control.apply(job("retry", "backoffLimit: 0", "false"));
         control.run("wait", "job/retry", "--for=condition=failed", "--timeout=2m");
@@ -78,7 +78,7 @@ class JobsIT {
 
     @Test
     @Tag("long")
-    void aJobRunsOnceThroughADrainARestartAndTheLossOfItsCopy(Federation federation) {
+    void aJobRunsOnceThroughADrainARestartAndTheLossOfItsCopy(LabFederation federation) {
         placeOn("alpha");
         control.apply(job("once", "backoffLimit: 0", "sleep 30"));
         control.run("wait", "job/once", "--for=jsonpath={.status.ready}=1", "--timeout=2m");
@@ -118,7 +118,7 @@ class JobsIT {
     }
 
     private void placeOn(String members) {
-        namespace.policy(
+        namespace.applyPolicy(
                 "jobs",
                 "clusterAffinity: {clusterNames: [%s]}, replicas: {mode: Divide, division: Even}"
                         .formatted(members),

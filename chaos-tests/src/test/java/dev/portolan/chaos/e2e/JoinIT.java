@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +23,9 @@ import java.util.Base64;
  */
 @EndToEnd
 class JoinIT {
-    private final Federation federation;
+    private final LabFederation federation;
 
-    JoinIT(Federation federation) {
+    JoinIT(LabFederation federation) {
         this.federation = federation;
     }
 
@@ -36,10 +36,10 @@ class JoinIT {
                         "join",
                         "twin",
                         "--member-kubeconfig=" + federation.memberKubeconfig("alpha"));
-        assertThat(join.exit()).isOne();
+        assertThat(join.exitCode()).isOne();
         assertThat(join.err()).hasLineCount(1).contains("already the member alpha");
 
-        Kubectl control = federation.control();
+        LabKubectl control = federation.control();
         control.apply(
                 "---\n{apiVersion: portolan.dev/v1alpha1, kind: MemberCluster, metadata: {name: twin}, spec: %s}"
                         .formatted(control.field("membercluster/alpha", "{.spec}")));
@@ -58,7 +58,7 @@ class JoinIT {
 
     @Test
     void grantsNoAccessBeyondTheStatedRules() {
-        Kubectl alpha = federation.member("alpha").in("portolan-system");
+        LabKubectl alpha = federation.member("alpha").in("portolan-system");
         String account = "--as=system:serviceaccount:portolan-system:";
 
         assertThat(alpha.run("auth", "can-i", "patch", "deployments", account + "portolan"))
@@ -95,7 +95,7 @@ class JoinIT {
     @Test
     @Tag("long")
     void doctorFindsDamageAndAJoinRepairsIt() {
-        Kubectl beta = federation.member("beta").in("kube-system");
+        LabKubectl beta = federation.member("beta").in("kube-system");
         beta.run(
                 "patch",
                 "clusterrole/portolan:member",
@@ -109,7 +109,7 @@ class JoinIT {
         try {
             eventually(() -> {
                 CommandResult doctor = federation.asMemberAdmin("doctor", "beta");
-                assertThat(doctor.exit()).isOne();
+                assertThat(doctor.exitCode()).isOne();
                 assertThat(doctor.out())
                         .contains(
                                 "may not get poddisruptionbudgets",
@@ -126,7 +126,7 @@ class JoinIT {
     @Test
     @Tag("long")
     void theLeaderRenewsATokenThatIsDue() {
-        Kubectl system = federation.control().in("portolan-system");
+        LabKubectl system = federation.control().in("portolan-system");
         String before = system.field("secret/member-alpha", "{.data.token}");
         String past = Base64.getEncoder().encodeToString(Instant.EPOCH.toString().getBytes(UTF_8));
 
@@ -145,11 +145,11 @@ class JoinIT {
 
     @Test
     @Tag("long")
-    void runsAnExecPluginOnlyInTheCommandLineAndReportsWrongCredentials(@TempDir Path folder)
+    void runsAnExecPluginOnlyInTheCommandLineAndReportsWrongCredentials(@TempDir Path directory)
             throws IOException {
         Path plugin =
                 Files.writeString(
-                        folder.resolve("plugin"),
+                        directory.resolve("plugin"),
                         """
                         touch "$0.ran"
                         echo '{"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential", "status": {"token": "wrong"}}'
@@ -173,17 +173,17 @@ class JoinIT {
                         "join",
                         "alpha",
                         "--member-kubeconfig="
-                                + Files.writeString(folder.resolve("config"), config.toJson()));
+                                + Files.writeString(directory.resolve("config"), config.toJson()));
 
-        assertThat(folder.resolve("plugin.ran")).exists();
-        assertThat(join.exit()).isOne();
+        assertThat(directory.resolve("plugin.ran")).exists();
+        assertThat(join.exitCode()).isOne();
         assertThat(join.err()).hasLineCount(1).contains("Unauthorized", "--member-kubeconfig");
     }
 
     @Test
     @Tag("long")
     void unjoinsAMemberThatIsDownAndOrphansItsWorkloadsLater() throws IOException {
-        Kubectl beta = federation.member("beta").in("orphans");
+        LabKubectl beta = federation.member("beta").in("orphans");
         assertThat(
                         federation
                                 .portolan(

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,16 +42,16 @@ class LatencyIT {
               latency: {clients: [{cluster: alpha, share: 1}], maximumMillis: 150}
             """;
 
-    private final Federation federation;
+    private final LabFederation federation;
 
-    LatencyIT(Federation federation) {
+    LatencyIT(LabFederation federation) {
         this.federation = federation;
     }
 
     @Test
     void answersAndReplicasLeaveTheMemberWhoseLinkIsSlow() throws IOException {
         federation.awaitHealthy();
-        Kubectl control = federation.control().in(NAMESPACE);
+        LabKubectl control = federation.control().in(NAMESPACE);
         try (var web = WebExample.deploy(federation, NAMESPACE)) {
             control.apply(MANIFESTS);
             control.run("patch", "service/web", "-p", "spec: {type: LoadBalancer}");

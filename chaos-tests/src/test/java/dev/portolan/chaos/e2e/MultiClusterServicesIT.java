@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -21,18 +21,18 @@ import java.util.List;
 @EndToEnd
 class MultiClusterServicesIT {
     private static final String NAMESPACE = "mcs";
-    private static final String DOOMED = "mcs-doomed";
+    private static final String DELETED_NAMESPACE = "mcs-doomed";
     private static final String DOMAIN = ".mcs.svc.clusterset.local.";
     private static final String ONE_PORT = "ports: [{name: http, port: 42, targetPort: web}]";
 
-    private final List<Kubectl> members;
-    private final Kubectl alpha;
-    private final Kubectl beta;
-    private final Kubectl gamma;
+    private final List<LabKubectl> members;
+    private final LabKubectl alpha;
+    private final LabKubectl beta;
+    private final LabKubectl gamma;
 
-    MultiClusterServicesIT(Federation federation) {
+    MultiClusterServicesIT(LabFederation federation) {
         members =
-                Federation.MEMBERS.stream()
+                LabFederation.MEMBERS.stream()
                         .map(name -> federation.member(name).in(NAMESPACE))
                         .toList();
         alpha = members.get(0);
@@ -42,18 +42,18 @@ class MultiClusterServicesIT {
 
     @BeforeAll
     void exportEverything() {
-        for (Kubectl member : members) {
+        for (LabKubectl member : members) {
             member.run("create", "namespace", NAMESPACE);
             eventually(() -> member.get("serviceaccount/default"));
         }
-        String alike =
+        String commonExports =
                 export("peers", "clusterIP: None, " + ONE_PORT)
                         + export("local", "internalTrafficPolicy: Local, " + ONE_PORT)
                         + export("near", "trafficDistribution: PreferClose, " + ONE_PORT)
                         + export("brief", ONE_PORT);
         alpha.apply(
                 pod("alpha", 8080)
-                        + alike
+                        + commonExports
                         + export("union", ONE_PORT)
                         + export("clash", ONE_PORT)
                         + export("mixed", ONE_PORT)
@@ -69,7 +69,7 @@ class MultiClusterServicesIT {
         alpha.run("wait", "--for=condition=Ready", "--timeout=2m", "serviceexport/full");
         beta.apply(
                 pod("beta", 8081)
-                        + alike
+                        + commonExports
                         + export(
                                 "union",
                                 "ports: [{name: http, port: 42, targetPort: web}, {name: more,"
@@ -90,7 +90,7 @@ class MultiClusterServicesIT {
                         "delete",
                         "namespace",
                         NAMESPACE,
-                        DOOMED,
+                        DELETED_NAMESPACE,
                         "--ignore-not-found",
                         "--wait=false"));
     }
@@ -133,7 +133,7 @@ class MultiClusterServicesIT {
     }
 
     @Test
-    void theLoserOfAPortGetsNoConnectionOnIt() {
+    void exporterThatLosesPortConflictGetsNoTrafficOnThatPort() {
         assertConflict("clash", "PortConflict");
         eventually(() -> assertThat(responders(gamma, "clash", 142)).containsOnly("beta"));
         eventually(() -> assertThat(responders(gamma, "clash", 42)).containsOnly("alpha"));
@@ -147,7 +147,7 @@ class MultiClusterServicesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"local", "near"})
-    void routingFieldsKeepTrafficAtHome(String service) {
+    void routingFieldsKeepTrafficInTheLocalCluster(String service) {
         eventually(() ->
                 assertThat(
                                 beta.field(
@@ -187,7 +187,7 @@ class MultiClusterServicesIT {
     }
 
     @Test
-    void anImportGoesWithItsLastExport() {
+    void importIsDeletedWithItsLastExport() {
         eventually(() -> assertThat(responders(gamma, "brief", 42)).containsOnly("alpha", "beta"));
         alpha.run("delete", "serviceexport/brief");
         eventually(() -> assertThat(responders(gamma, "brief", 42)).containsOnly("beta"));
@@ -197,22 +197,22 @@ class MultiClusterServicesIT {
 
     @Test
     void anImportNeverCreatesANamespace() {
-        alpha.run("create", "namespace", DOOMED);
-        gamma.run("create", "namespace", DOOMED);
-        alpha.in(DOOMED).apply(export("first", ONE_PORT));
-        eventually(() -> gamma.in(DOOMED).get("serviceimport/first"));
+        alpha.run("create", "namespace", DELETED_NAMESPACE);
+        gamma.run("create", "namespace", DELETED_NAMESPACE);
+        alpha.in(DELETED_NAMESPACE).apply(export("first", ONE_PORT));
+        eventually(() -> gamma.in(DELETED_NAMESPACE).get("serviceimport/first"));
 
-        gamma.run("delete", "namespace", DOOMED, "--timeout=2m");
-        alpha.in(DOOMED).apply(export("second", ONE_PORT));
-        eventually(() -> alpha.in(DOOMED).get("serviceimport/second"));
+        gamma.run("delete", "namespace", DELETED_NAMESPACE, "--timeout=2m");
+        alpha.in(DELETED_NAMESPACE).apply(export("second", ONE_PORT));
+        eventually(() -> alpha.in(DELETED_NAMESPACE).get("serviceimport/second"));
 
-        for (Kubectl member : List.of(beta, gamma)) {
-            assertThat(member.run("get", "namespace", DOOMED, "--ignore-not-found")).isEmpty();
+        for (LabKubectl member : List.of(beta, gamma)) {
+            assertThat(member.run("get", "namespace", DELETED_NAMESPACE, "--ignore-not-found")).isEmpty();
         }
     }
 
     @Test
-    void aMemberWithAnOlderDefinitionGetsTheFieldsThatItKnows() {
+    void memberWithOlderCrdGetsOnlySupportedFields() {
         String definition = "crd/serviceimports.multicluster.x-k8s.io";
         String field =
                 "/spec/versions/1/schema/openAPIV3Schema/properties/status/properties/endpointSliceObjects";
@@ -241,14 +241,14 @@ class MultiClusterServicesIT {
     }
 
     private void assertConflict(String service, String reason) {
-        for (Kubectl exporter : List.of(alpha, beta)) {
+        for (LabKubectl exporter : List.of(alpha, beta)) {
             eventually(() ->
                     assertThat(condition(exporter, "serviceexport/" + service, "Conflict"))
                             .isEqualTo("True " + reason));
         }
     }
 
-    private static String condition(Kubectl member, String object, String type) {
+    private static String condition(LabKubectl member, String object, String type) {
         return member.field(
                 object,
                 "{range .status.conditions[?(@.type=='" + type + "')]}{.status} {.reason}{end}");
@@ -267,7 +267,7 @@ class MultiClusterServicesIT {
     }
 
     /** Opens 40 connections by name from a pod, and returns the member that answered each. */
-    private static List<String> responders(Kubectl client, String name, int port) {
+    private static List<String> responders(LabKubectl client, String name, int port) {
         String url = "http://" + name + DOMAIN + ":" + port + " ";
         return client.exec("pod/web", "timeout 20 wget -qO- " + url.repeat(40)).lines().toList();
     }

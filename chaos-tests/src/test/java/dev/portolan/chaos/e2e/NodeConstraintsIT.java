@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 @EndToEnd
 class NodeConstraintsIT {
 
-    private final Federation federation;
+    private final LabFederation federation;
     private final TestNamespace namespace;
-    private final Kubectl control;
+    private final LabKubectl control;
 
-    NodeConstraintsIT(Federation federation) {
+    NodeConstraintsIT(LabFederation federation) {
         this.federation = federation;
         this.namespace = TestNamespace.create(federation, "node-constraints");
         this.control = namespace.control();
@@ -30,7 +30,7 @@ class NodeConstraintsIT {
 
     @Test
     void podsGoOnlyWhereANodeAcceptsThem() {
-        Kubectl gamma = namespace.member("gamma");
+        LabKubectl gamma = namespace.member("gamma");
         String node = gamma.field("nodes", "{.items[-1].metadata.name}");
         gamma.run("taint", "node", node, "e2e/team=ml:NoSchedule");
         try {
@@ -54,7 +54,7 @@ class NodeConstraintsIT {
 
     private void applyWorkloads(String architecture) {
 
-        namespace.policy("even", TestNamespace.EVENLY, "apps/v1 Deployment");
+        namespace.applyPolicy("even", TestNamespace.EVENLY, "apps/v1 Deployment");
         control.apply(
                 deployment("intolerant", "nodeSelector: {e2e/disk: ssd}")
                         + deployment("mainframe", "nodeSelector: {kubernetes.io/arch: s390x}")

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,11 +19,11 @@ import java.util.List;
 @EndToEnd
 class PersistentDataIT {
 
-    private final Federation federation;
+    private final LabFederation federation;
     private final TestNamespace namespace;
-    private final Kubectl control;
+    private final LabKubectl control;
 
-    PersistentDataIT(Federation federation) {
+    PersistentDataIT(LabFederation federation) {
         this.federation = federation;
         this.namespace = TestNamespace.create(federation, "persistent-data");
         this.control = namespace.control();
@@ -38,21 +38,21 @@ class PersistentDataIT {
     void onlyTheWorkloadThatMayStartEmptyFailsOver() {
 
         String failover = TestNamespace.withFailover(TestNamespace.ALPHA_THEN_BETA, 1);
-        namespace.policy(
+        namespace.applyPolicy(
                 "pinned", failover, "apps/v1 StatefulSet/protected", "apps/v1 StatefulSet/plain");
-        namespace.policy("cache", failover + ", volumeAffinity: None", "apps/v1 StatefulSet/cache");
+        namespace.applyPolicy("cache", failover + ", volumeAffinity: None", "apps/v1 StatefulSet/cache");
         control.apply(
                 protection()
                         + statefulSet("protected", "Retain")
                         + statefulSet("plain", "Retain")
                         + statefulSet("cache", "Retain"));
-        Kubectl alpha = namespace.member("alpha");
+        LabKubectl alpha = namespace.member("alpha");
         eventually(() -> alpha.exec("pod/protected-0", "echo order > /data/log"));
         eventually(() -> assertThat(condition("Protected")).isEqualTo("False NoVolumeAgent"));
 
         federation.lab("cut", "alpha");
         try {
-            Kubectl beta = namespace.member("beta");
+            LabKubectl beta = namespace.member("beta");
             eventually(() ->
                     assertThat(beta.field("statefulsets", "{.items[*].metadata.name}"))
                             .isEqualTo("cache"));
@@ -76,7 +76,7 @@ class PersistentDataIT {
 
     @Test
     void aRecreatedStatefulSetWaitsForItsDataUntilTheClaimIsDeleted() {
-        Kubectl gamma = startOnGamma("ledger", "Retain");
+        LabKubectl gamma = startOnGamma("ledger", "Retain");
         control.run("delete", "statefulset/ledger");
         awaitDeletion(control, "placement/ledger-statefulset");
         awaitDeletion(gamma, "pod/ledger-0");
@@ -107,7 +107,7 @@ class PersistentDataIT {
     @Test
     @Tag("long")
     void whenDeletedRemovesTheClaimsOnlyWithTheTemplate() {
-        Kubectl gamma = startOnGamma("books", "Delete");
+        LabKubectl gamma = startOnGamma("books", "Delete");
         eventually(() -> gamma.exec("pod/books-0", "echo order > /data/log"));
 
         control.run("delete", "placementpolicy/books");
@@ -122,7 +122,7 @@ class PersistentDataIT {
     }
 
     /** Returns gamma once its MemberCluster lists the claim of a new StatefulSet. */
-    private Kubectl startOnGamma(String name, String whenDeleted) {
+    private LabKubectl startOnGamma(String name, String whenDeleted) {
         placeOn("gamma", name);
         control.apply(statefulSet(name, whenDeleted));
         eventually(() -> assertThat(claimsOnGamma()).contains("data-" + name + "-0"));
@@ -130,7 +130,7 @@ class PersistentDataIT {
     }
 
     private void placeOn(String members, String name) {
-        namespace.policy(
+        namespace.applyPolicy(
                 name,
                 TestNamespace.EVENLY + ", clusterAffinity: {clusterNames: [" + members + "]}",
                 "apps/v1 StatefulSet/" + name);
@@ -142,7 +142,7 @@ class PersistentDataIT {
                 .claimsIn(Namespace.of(namespace.name()));
     }
 
-    private static void awaitDeletion(Kubectl cluster, String object) {
+    private static void awaitDeletion(LabKubectl cluster, String object) {
         eventually(() -> assertThat(cluster.run("get", object, "--ignore-not-found")).isEmpty());
     }
 

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,19 +20,19 @@ class PodRefusalIT {
     private static final List<String> NAMESPACES =
             List.of("refused-quota", "refused-security", "refused-limits", "refused-webhook");
 
-    private final Federation federation;
+    private final LabFederation federation;
 
-    PodRefusalIT(Federation federation) {
+    PodRefusalIT(LabFederation federation) {
         this.federation = federation;
     }
 
     @BeforeAll
     void applyEverything() {
-        federation.member("alpha").apply(obstacles());
+        federation.member("alpha").apply(admissionRestrictions());
         for (String name : NAMESPACES) {
             federation.control().run("create", "namespace", name);
             new TestNamespace(federation, name)
-                    .policy(
+                    .applyPolicy(
                             "alpha-first",
                             TestNamespace.ALPHA_THEN_BETA,
                             "apps/v1 Deployment",
@@ -65,8 +65,8 @@ class PodRefusalIT {
         "refused-limits, deployment, minimum cpu usage",
         "refused-webhook, deployment, failed calling webhook"
     })
-    void showsTheRefusalAndMovesTheReplicas(String namespace, String kind, String words) {
-        Kubectl control = federation.control().in(namespace);
+    void showsTheRefusalAndMovesTheReplicas(String namespace, String kind, String expectedMessage) {
+        LabKubectl control = federation.control().in(namespace);
         String object = kind + "/app";
         eventually(() -> {
             assertThat(
@@ -88,12 +88,12 @@ class PodRefusalIT {
                                 "{.spec.clusters[*].cluster}:"
                                         + " {.status.clusters[*].refusal.message}"))
                 .startsWith("beta: ")
-                .contains(words);
+                .contains(expectedMessage);
         assertThat(control.run("get", "events", "--field-selector=reason=PodsRefused"))
-                .contains(object, "alpha refuses its pods", words);
+                .contains(object, "alpha refuses its pods", expectedMessage);
     }
 
-    private static String obstacles() {
+    private static String admissionRestrictions() {
         return NAMESPACES.stream()
                         .map(namespace ->
                                 """

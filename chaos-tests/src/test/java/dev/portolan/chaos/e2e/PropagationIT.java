@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,10 +22,10 @@ import java.util.List;
 @EndToEnd
 class PropagationIT {
     private final TestNamespace namespace;
-    private final Kubectl control;
-    private final Kubectl alpha;
+    private final LabKubectl control;
+    private final LabKubectl alpha;
 
-    PropagationIT(Federation federation) {
+    PropagationIT(LabFederation federation) {
         namespace = TestNamespace.create(federation, "propagation");
         control = namespace.control();
         alpha = namespace.member("alpha");
@@ -43,14 +43,14 @@ class PropagationIT {
                 "namespace",
                 namespace.name(),
                 "pod-security.kubernetes.io/enforce=baseline");
-        namespace.policy(
+        namespace.applyPolicy(
                 "alpha",
                 "clusterAffinity: {clusterNames: [alpha]}",
                 "v1 ConfigMap",
                 "v1 PersistentVolumeClaim",
                 "apps/v1 Deployment",
                 "networking.k8s.io/v1 Ingress");
-        namespace.policy(
+        namespace.applyPolicy(
                 "divided",
                 "replicas: {mode: Divide, division: Even}",
                 "apps/v1 StatefulSet",
@@ -78,7 +78,7 @@ class PropagationIT {
     }
 
     @Test
-    void referencedSecretsFollow() {
+    void referencedSecretsArePropagated() {
         eventually(() ->
                 assertThat(alpha.field("secrets", "{.items[*].metadata.name}"))
                         .isEqualTo("certificate csi registry"));
@@ -125,7 +125,7 @@ class PropagationIT {
 
     /** The lab has no load balancer, so the test writes the address as its controller would. */
     @Test
-    void loadBalancerAddressesComeBack() {
+    void loadBalancerAddressesAreReportedBack() {
         for (String object : List.of("service/front", "ingress/front")) {
             alpha.run(
                     "patch",

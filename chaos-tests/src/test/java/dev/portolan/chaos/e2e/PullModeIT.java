@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +16,9 @@ import java.util.List;
  */
 @EndToEnd
 class PullModeIT {
-    private final Federation federation;
+    private final LabFederation federation;
 
-    PullModeIT(Federation federation) {
+    PullModeIT(LabFederation federation) {
         this.federation = federation;
     }
 
@@ -29,8 +29,8 @@ class PullModeIT {
     }
 
     @Test
-    void unjoinLeavesNothingAndASecondJoinFinishesTheFirst() throws IOException {
-        Kubectl beta = federation.member("beta");
+    void unjoinCleansUpAndInterruptedJoinCanBeResumed() throws IOException {
+        LabKubectl beta = federation.member("beta");
         try (var web = WebExample.deploy(federation, "rejoin")) {
             web.awaitReplicasOn("alpha", "beta", "gamma");
 
@@ -63,7 +63,7 @@ class PullModeIT {
         }
         behindFirewall(() -> {
             try (var web = WebExample.deploy(federation, "pulled")) {
-                web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+                web.awaitResponsesFrom("alpha", "alpha", "beta", "gamma");
             }
         });
     }
@@ -72,7 +72,7 @@ class PullModeIT {
     @Tag("long")
     void joinsFromPrintedManifestsAndFollowsTheLeader() throws IOException {
         unjoinKeepsTheClaimsOfAStatefulSet();
-        Kubectl beta = federation.member("beta");
+        LabKubectl beta = federation.member("beta");
         String forMember =
                 federation
                         .join("beta", "--mode=pull", "--dry-run", "-o", "yaml", "--only=member")
@@ -98,20 +98,20 @@ class PullModeIT {
             federation.lab("restart");
             federation.portolan("nodes", "transfer").success();
             try (var web = WebExample.deploy(federation, "new-leader")) {
-                web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+                web.awaitResponsesFrom("alpha", "alpha", "beta", "gamma");
             }
         });
     }
 
     @Test
     @Tag("long")
-    void aJoinWithAMissingImageQuotesTheKubelet() {
+    void joinWithMissingImageReportsTheKubeletError() {
         assertThat(federation.join("beta", "--image=localhost/missing:1", "--timeout=20").err())
                 .contains("the agent cannot start", "localhost/missing:1", "--image");
     }
 
     private void unjoinKeepsTheClaimsOfAStatefulSet() {
-        Kubectl beta = federation.member("beta").in("books");
+        LabKubectl beta = federation.member("beta").in("books");
         federation
                 .control()
                 .in("books")

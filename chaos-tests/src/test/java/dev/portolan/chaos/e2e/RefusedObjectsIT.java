@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 @EndToEnd
 class RefusedObjectsIT {
     private final TestNamespace namespace;
-    private final Kubectl control;
-    private final Kubectl alpha;
+    private final LabKubectl control;
+    private final LabKubectl alpha;
 
-    RefusedObjectsIT(Federation federation) {
+    RefusedObjectsIT(LabFederation federation) {
         namespace = TestNamespace.create(federation, "refused");
         control = namespace.control();
         alpha = namespace.member("alpha");
@@ -31,7 +31,7 @@ class RefusedObjectsIT {
     @BeforeAll
     void selectEverything() {
         alpha.run("create", "namespace", namespace.name());
-        namespace.policy(
+        namespace.applyPolicy(
                 "all",
                 "clusterAffinity: {clusterNames: [alpha, beta]}",
                 "v1 ConfigMap",
@@ -48,7 +48,7 @@ class RefusedObjectsIT {
     }
 
     @Test
-    void aMissingDefinitionIsNamed() {
+    void reportsMissingCrd() {
         control.apply(
                 """
                 apiVersion: externaldns.k8s.io/v1alpha1
@@ -64,7 +64,7 @@ class RefusedObjectsIT {
     }
 
     @Test
-    void aFailingWebhookIsQuotedAndRetried() {
+    void reportsFailingWebhookAndRetries() {
         alpha.apply(
                 """
                 apiVersion: admissionregistration.k8s.io/v1
@@ -99,7 +99,7 @@ class RefusedObjectsIT {
     }
 
     @Test
-    void aForbiddenKindArrivesOnceTheRightIsGranted() {
+    void propagatesForbiddenKindOncePermissionIsGranted() {
         control.run("create", "role", "reader", "--verb=get", "--resource=configmaps");
         awaitOneEvent("reader", "NotApplied", "forbidden", "portolan.dev/aggregate-to-member");
         control.run("create", "configmap", "unaffected");
@@ -124,12 +124,12 @@ class RefusedObjectsIT {
         }
     }
 
-    private void awaitOneEvent(String object, String reason, String... words) {
+    private void awaitOneEvent(String object, String reason, String... expectedFragments) {
         eventually(() ->
                 assertThat(namespace.events(object, reason))
                         .filteredOn(message -> message.startsWith("alpha"))
                         .singleElement()
                         .asString()
-                        .contains(words));
+                        .contains(expectedFragments));
     }
 }

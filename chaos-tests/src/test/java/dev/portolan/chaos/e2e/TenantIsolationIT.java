@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,10 +23,10 @@ class TenantIsolationIT {
             """;
 
     private final TestNamespace namespace;
-    private final Kubectl admin;
-    private final Kubectl tenant;
+    private final LabKubectl admin;
+    private final LabKubectl tenant;
 
-    TenantIsolationIT(Federation federation) {
+    TenantIsolationIT(LabFederation federation) {
         namespace = TestNamespace.create(federation, "tenant");
         admin = namespace.control();
         tenant = admin.as("edda");
@@ -89,7 +89,7 @@ class TenantIsolationIT {
     @Test
     void theRoleEditIsNotEnoughInKubeSystem() {
         admin.apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: kube-system}");
-        Kubectl system = namespace.federation().control().in("kube-system");
+        LabKubectl system = namespace.federation().control().in("kube-system");
         system.run("create", "rolebinding", namespace.name(), "--clusterrole=edit", "--user=edda");
         try {
             eventually(() ->

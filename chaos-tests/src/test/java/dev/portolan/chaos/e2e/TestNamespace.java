@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A namespace of one test class, in the federation and in every member. */
-record TestNamespace(Federation federation, String name) {
+record TestNamespace(LabFederation federation, String name) {
     /** Policy rule: the same number of replicas in every member. */
     static final String EVENLY = "replicas: {mode: Divide, division: Even}";
 
@@ -25,7 +25,7 @@ record TestNamespace(Federation federation, String name) {
             """;
 
     /** Creates a namespace with a fresh name, since an earlier run's may still be terminating. */
-    static TestNamespace create(Federation federation, String prefix) {
+    static TestNamespace create(LabFederation federation, String prefix) {
         String name = prefix + "-" + UUID.randomUUID().toString().substring(0, 6);
         federation.control().run("create", "namespace", name);
         return new TestNamespace(federation, name);
@@ -43,16 +43,16 @@ record TestNamespace(Federation federation, String name) {
                 .formatted(rules, afterSeconds);
     }
 
-    Kubectl control() {
+    LabKubectl control() {
         return federation.control().in(name);
     }
 
-    Kubectl member(String member) {
+    LabKubectl member(String member) {
         return federation.member(member).in(name);
     }
 
     /** Applies a {@link #policyManifest}. */
-    void policy(String policy, String rules, String... kinds) {
+    void applyPolicy(String policy, String rules, String... kinds) {
         control().apply(policyManifest(policy, rules, kinds));
     }
 
@@ -94,7 +94,7 @@ record TestNamespace(Federation federation, String name) {
 
     /** Returns the non-empty lines that a kubectl command prints in all members. */
     List<String> inMembers(String... arguments) {
-        return Federation.MEMBERS.stream()
+        return LabFederation.MEMBERS.stream()
                 .flatMap(member -> member(member).run(arguments).lines())
                 .toList();
     }

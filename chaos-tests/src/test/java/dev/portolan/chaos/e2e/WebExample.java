@@ -1,6 +1,6 @@
 package dev.portolan.chaos.e2e;
 
-import static dev.portolan.chaos.e2e.Federation.eventually;
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /** The service of the getting-started guide, in a namespace of the test's choice. */
-record WebExample(Federation federation, String namespace) implements AutoCloseable {
-    static WebExample deploy(Federation federation, String namespace) throws IOException {
+record WebExample(LabFederation federation, String namespace) implements AutoCloseable {
+    static WebExample deploy(LabFederation federation, String namespace) throws IOException {
         federation
                 .control()
                 .apply(
-                        Files.readString(Federation.ROOT.resolve("deploy/examples/web.yaml"))
+                        Files.readString(LabFederation.ROOT.resolve("deploy/examples/web.yaml"))
                                 .replace("shop", namespace));
         return new WebExample(federation, namespace);
     }
@@ -34,7 +34,7 @@ record WebExample(Federation federation, String namespace) implements AutoClosea
     /**
  * Waits until 30 HTTP requests from a pod to the service's DNS name all succeed, and reach exactly these members.
  */
-    void awaitAnswers(String from, String... members) {
+    void awaitResponsesFrom(String clientMember, String... members) {
         String calls =
                 "for i in $(seq 30); do timeout 3 wget -qO- web."
                         + namespace
@@ -42,7 +42,7 @@ record WebExample(Federation federation, String namespace) implements AutoClosea
         eventually(() ->
                 assertThat(
                                 federation
-                                        .member(from)
+                                        .member(clientMember)
                                         .in(namespace)
                                         .exec("deployment/web", calls)
                                         .lines()
@@ -50,8 +50,8 @@ record WebExample(Federation federation, String namespace) implements AutoClosea
                         .containsOnly(members));
     }
 
-    private String memberOf(String answer) {
-        return Federation.MEMBERS.stream().filter(answer::contains).findFirst().orElse(answer);
+    private String memberOf(String response) {
+        return LabFederation.MEMBERS.stream().filter(response::contains).findFirst().orElse(response);
     }
 
     @Override

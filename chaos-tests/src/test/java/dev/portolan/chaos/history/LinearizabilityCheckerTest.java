@@ -2,10 +2,10 @@ package dev.portolan.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.chaos.history.Register.Action;
-import dev.portolan.chaos.history.Register.Action.CompareAndSet;
-import dev.portolan.chaos.history.Register.Action.Read;
-import dev.portolan.chaos.history.Register.Action.Write;
+import dev.portolan.chaos.history.RegisterModel.Action;
+import dev.portolan.chaos.history.RegisterModel.Action.CompareAndSet;
+import dev.portolan.chaos.history.RegisterModel.Action.Read;
+import dev.portolan.chaos.history.RegisterModel.Action.Write;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,104 +17,104 @@ import java.util.Optional;
 
 class LinearizabilityCheckerTest {
     private final LinearizabilityChecker<Optional<String>, Action> registers =
-            new LinearizabilityChecker<>(new Register());
-    private final LinearizabilityChecker<List<String>, AppendedList.Action> lists =
-            new LinearizabilityChecker<>(new AppendedList());
+            new LinearizabilityChecker<>(new RegisterModel());
+    private final LinearizabilityChecker<List<String>, AppendOnlyListModel.Action> lists =
+            new LinearizabilityChecker<>(new AppendOnlyListModel());
 
     @Test
-    void acceptsWhatOneClientDoesAfterAnother() {
+    void acceptsSequentialHistory() {
         assertThat(
                         check(
-                                at(0, 1, read(null)),
-                                at(2, 3, write("a")),
-                                at(4, 5, read("a")),
-                                at(6, 7, swap("a", "b")),
-                                at(8, 9, refused("a", "c")),
-                                at(10, 11, read("b"))))
-                .isEqualTo(new Verdict.Linearizable());
+                                completed(0, 1, read(null)),
+                                completed(2, 3, write("a")),
+                                completed(4, 5, read("a")),
+                                completed(6, 7, swap("a", "b")),
+                                completed(8, 9, failedSwap("a", "c")),
+                                completed(10, 11, read("b"))))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
-    void acceptsAReadOfAWriteThatIsNotYetAnswered() {
-        assertThat(check(at(0, 10, write("a")), at(2, 3, read("a")), at(4, 5, read("a"))))
-                .isEqualTo(new Verdict.Linearizable());
+    void acceptsReadOfInFlightWrite() {
+        assertThat(check(completed(0, 10, write("a")), completed(2, 3, read("a")), completed(4, 5, read("a"))))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
     void acceptsTheEmptyHistory() {
-        assertThat(check()).isEqualTo(new Verdict.Linearizable());
+        assertThat(check()).isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
-    void findsAStaleRead() {
-        Operation<Action> stale = at(4, 5, read("a"));
-        assertThat(check(at(0, 1, write("a")), at(2, 3, write("b")), stale))
-                .isEqualTo(new Verdict.NotLinearizable(2, stale));
+    void rejectsStaleRead() {
+        ClientOperation<Action> stale = completed(4, 5, read("a"));
+        assertThat(check(completed(0, 1, write("a")), completed(2, 3, write("b")), stale))
+                .isEqualTo(new LinearizabilityVerdict.NotLinearizable(2, stale));
     }
 
     @Test
-    void findsThatTwoReadsDuringAWriteWentBackInTime() {
-        Operation<Action> back = at(5, 6, read("a"));
-        assertThat(check(at(0, 1, write("a")), at(2, 10, write("b")), at(3, 4, read("b")), back))
-                .isEqualTo(new Verdict.NotLinearizable(2, back));
+    void rejectsReadsThatGoBackInTimeDuringWrite() {
+        ClientOperation<Action> staleRead = completed(5, 6, read("a"));
+        assertThat(check(completed(0, 1, write("a")), completed(2, 10, write("b")), completed(3, 4, read("b")), staleRead))
+                .isEqualTo(new LinearizabilityVerdict.NotLinearizable(2, staleRead));
     }
 
     @Test
-    void findsALostUpdate() {
-        assertThat(check(at(0, 1, write("a")), at(2, 5, swap("a", "b")), at(3, 6, swap("a", "c"))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsLostUpdate() {
+        assertThat(check(completed(0, 1, write("a")), completed(2, 5, swap("a", "b")), completed(3, 6, swap("a", "c"))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void findsAReadFromTheFuture() {
-        assertThat(check(at(0, 1, read("a")), at(2, 3, write("a"))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsReadFromTheFuture() {
+        assertThat(check(completed(0, 1, read("a")), completed(2, 3, write("a"))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void findsALostWrite() {
-        assertThat(check(at(0, 1, write("a")), at(2, 3, read(null))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsLostWrite() {
+        assertThat(check(completed(0, 1, write("a")), completed(2, 3, read(null))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void findsARefusalThatNothingExplains() {
-        assertThat(check(at(0, 1, write("a")), at(2, 3, refused("a", "b"))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsSpuriousCompareAndSetFailure() {
+        assertThat(check(completed(0, 1, write("a")), completed(2, 3, failedSwap("a", "b"))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void letsAnAmbiguousWriteBeSeenLate() {
+    void acceptsAmbiguousWriteThatTakesEffectLate() {
         assertThat(
                         check(
-                                lost(0, write("a")),
-                                at(2, 3, write("b")),
-                                at(4, 5, read("b")),
-                                at(6, 7, read("a"))))
-                .isEqualTo(new Verdict.Linearizable());
+                                ambiguous(0, write("a")),
+                                completed(2, 3, write("b")),
+                                completed(4, 5, read("b")),
+                                completed(6, 7, read("a"))))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
-    void letsAnAmbiguousWriteNeverHappen() {
-        assertThat(check(lost(0, write("a")), at(2, 3, read(null)), at(4, 5, read(null))))
-                .isEqualTo(new Verdict.Linearizable());
+    void acceptsAmbiguousWriteThatNeverTakesEffect() {
+        assertThat(check(ambiguous(0, write("a")), completed(2, 3, read(null)), completed(4, 5, read(null))))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
-    void letsAnAmbiguousWriteHappenOnlyOnce() {
+    void rejectsAmbiguousWriteThatTakesEffectTwice() {
         assertThat(
                         check(
-                                lost(0, write("a")),
-                                at(2, 3, read("a")),
-                                at(4, 5, write("b")),
-                                at(6, 7, read("a"))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+                                ambiguous(0, write("a")),
+                                completed(2, 3, read("a")),
+                                completed(4, 5, write("b")),
+                                completed(6, 7, read("a"))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void letsAnAmbiguousWriteNotHappenBeforeItsInvocation() {
-        assertThat(check(at(0, 1, read("a")), lost(2, write("a"))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsAmbiguousWriteSeenBeforeItsInvocation() {
+        assertThat(check(completed(0, 1, read("a")), ambiguous(2, write("a"))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
@@ -122,78 +122,78 @@ class LinearizabilityCheckerTest {
         assertThat(
                         lists.check(
                                 List.of(
-                                        at(0, 5, append("a")),
-                                        at(1, 4, append("b")),
-                                        at(6, 7, elements("b", "a")),
-                                        at(8, 9, append("c")),
-                                        at(10, 11, elements("b", "a", "c")))))
-                .isEqualTo(new Verdict.Linearizable());
+                                        completed(0, 5, append("a")),
+                                        completed(1, 4, append("b")),
+                                        completed(6, 7, readList("b", "a")),
+                                        completed(8, 9, append("c")),
+                                        completed(10, 11, readList("b", "a", "c")))))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
-    void findsAnAppendThatIsGone() {
+    void rejectsLostAppend() {
         assertThat(
                         lists.check(
                                 List.of(
-                                        at(0, 1, append("a")),
-                                        at(2, 3, append("b")),
-                                        at(4, 5, elements("b")))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+                                        completed(0, 1, append("a")),
+                                        completed(2, 3, append("b")),
+                                        completed(4, 5, readList("b")))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void findsAnAppendThatHappenedTwice() {
-        assertThat(lists.check(List.of(at(0, 1, append("a")), at(2, 3, elements("a", "a")))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsDuplicateAppend() {
+        assertThat(lists.check(List.of(completed(0, 1, append("a")), completed(2, 3, readList("a", "a")))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void findsReadsThatDisagreeAboutTheOrderOfAppends() {
+    void rejectsReadsThatDisagreeOnAppendOrder() {
         assertThat(
                         lists.check(
                                 List.of(
-                                        lost(0, append("a")),
-                                        lost(0, append("b")),
-                                        at(2, 3, elements("a")),
-                                        at(4, 5, elements("b", "a")))))
-                .isInstanceOf(Verdict.NotLinearizable.class);
+                                        ambiguous(0, append("a")),
+                                        ambiguous(0, append("b")),
+                                        completed(2, 3, readList("a")),
+                                        completed(4, 5, readList("b", "a")))))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @Test
-    void saysThatItDoesNotKnowWhenTheSearchGetsTooLong() {
-        List<Operation<Action>> history = new ArrayList<>();
+    void returnsUndecidedAtTheSearchLimit() {
+        List<ClientOperation<Action>> history = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            history.add(at(0, 100, write("w" + i)));
+            history.add(completed(0, 100, write("w" + i)));
         }
-        history.add(at(200, 201, read("never written")));
+        history.add(completed(200, 201, read("never written")));
 
-        assertThat(new LinearizabilityChecker<>(new Register(), 10_000).check(history))
-                .isEqualTo(new Verdict.Undecided(10_000));
+        assertThat(new LinearizabilityChecker<>(new RegisterModel(), 10_000).check(history))
+                .isEqualTo(new LinearizabilityVerdict.Undecided(10_000));
     }
 
     @Test
-    void checksEachKeyByItself() {
-        PerKey<Optional<String>, Action> perKey = new PerKey<>(registers);
-        Map<String, List<Operation<Action>>> histories =
+    void checksEachKeySeparately() {
+        PerKeyChecker<Optional<String>, Action> perKey = new PerKeyChecker<>(registers);
+        Map<String, List<ClientOperation<Action>>> histories =
                 Map.of(
-                        "fine", List.of(at(0, 1, write("a")), at(2, 3, read("a"))),
-                        "broken", List.of(at(0, 1, write("a")), at(2, 3, read(null))));
+                        "fine", List.of(completed(0, 1, write("a")), completed(2, 3, read("a"))),
+                        "broken", List.of(completed(0, 1, write("a")), completed(2, 3, read(null))));
 
         assertThat(perKey.check(histories)).containsOnlyKeys("broken");
     }
 
     @SafeVarargs
     @SuppressWarnings("varargs")
-    private Verdict check(Operation<Action>... history) {
+    private LinearizabilityVerdict check(ClientOperation<Action>... history) {
         return registers.check(List.of(history));
     }
 
-    private static <A> Operation<A> at(long invoked, long returned, A action) {
-        return Operation.answered("client", action, invoked, returned);
+    private static <A> ClientOperation<A> completed(long invoked, long returned, A action) {
+        return ClientOperation.completed("client", action, invoked, returned);
     }
 
-    private static <A> Operation<A> lost(long invoked, A action) {
-        return Operation.ambiguous("client", action, invoked);
+    private static <A> ClientOperation<A> ambiguous(long invoked, A action) {
+        return ClientOperation.ambiguous("client", action, invoked);
     }
 
     private static Action write(String value) {
@@ -208,15 +208,15 @@ class LinearizabilityCheckerTest {
         return new CompareAndSet(Optional.of(expected), value, true);
     }
 
-    private static Action refused(String expected, String value) {
+    private static Action failedSwap(String expected, String value) {
         return new CompareAndSet(Optional.of(expected), value, false);
     }
 
-    private static AppendedList.Action append(String element) {
-        return new AppendedList.Action.Append(element);
+    private static AppendOnlyListModel.Action append(String element) {
+        return new AppendOnlyListModel.Action.Append(element);
     }
 
-    private static AppendedList.Action elements(String... found) {
-        return new AppendedList.Action.Read(List.of(found));
+    private static AppendOnlyListModel.Action readList(String... observed) {
+        return new AppendOnlyListModel.Action.Read(List.of(observed));
     }
 }

@@ -3,10 +3,10 @@ package dev.portolan.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.portolan.chaos.history.Register.Action;
-import dev.portolan.chaos.history.Register.Action.CompareAndSet;
-import dev.portolan.chaos.history.Register.Action.Read;
-import dev.portolan.chaos.history.Register.Action.Write;
+import dev.portolan.chaos.history.RegisterModel.Action;
+import dev.portolan.chaos.history.RegisterModel.Action.CompareAndSet;
+import dev.portolan.chaos.history.RegisterModel.Action.Read;
+import dev.portolan.chaos.history.RegisterModel.Action.Write;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  */
 class RandomHistoriesTest {
     private final LinearizabilityChecker<Optional<String>, Action> checker =
-            new LinearizabilityChecker<>(new Register());
+            new LinearizabilityChecker<>(new RegisterModel());
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, 200);
@@ -33,82 +33,82 @@ class RandomHistoriesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void acceptsWhatARealRegisterDid(long seed) {
-        assertThat(checker.check(history(seed, 120, 6))).isEqualTo(new Verdict.Linearizable());
+    void acceptsHistoryOfCorrectRegister(long seed) {
+        assertThat(checker.check(randomHistory(seed, 120, 6))).isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
     void acceptsALongHistoryOfManyClients() {
-        assertThat(checker.check(history(1, 1_000, 10))).isEqualTo(new Verdict.Linearizable());
+        assertThat(checker.check(randomHistory(1, 1_000, 10))).isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void findsAReadThatWasMadeStale(long seed) {
-        List<Operation<Action>> history = history(seed, 120, 6);
-        List<List<Operation<Action>>> broken = withAStaleRead(history);
-        assumeThat(broken).isNotEmpty();
-        List<Operation<Action>> one = broken.get((int) (seed % broken.size()));
-        assertThat(checker.check(one)).isInstanceOf(Verdict.NotLinearizable.class);
+    void rejectsInjectedStaleRead(long seed) {
+        List<ClientOperation<Action>> history = randomHistory(seed, 120, 6);
+        List<List<ClientOperation<Action>>> variants = staleReadVariants(history);
+        assumeThat(variants).isNotEmpty();
+        List<ClientOperation<Action>> chosen = variants.get((int) (seed % variants.size()));
+        assertThat(checker.check(chosen)).isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void agreesWithTryingEveryOrder(long seed) {
+    void agreesWithBruteForce(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         for (int i = 0; i < 20; i++) {
-            List<Operation<Action>> history = scramble(history(random.nextLong(), 6, 3), random);
+            List<ClientOperation<Action>> history = scrambleReads(randomHistory(random.nextLong(), 6, 3), random);
             assertThat(checker.check(history).isLinearizable())
                     .as("%s", history)
-                    .isEqualTo(explainable(history, Optional.empty()));
+                    .isEqualTo(isLinearizableByBruteForce(history, Optional.empty()));
         }
     }
 
     /**
  * Generates a linearizable history, in which calls take effect between invocation and return. One response in 20 is lost.
  */
-    private static List<Operation<Action>> history(long seed, int operations, int clients) {
+    private static List<ClientOperation<Action>> randomHistory(long seed, int operations, int clients) {
         RandomGenerator random = new SplittableRandom(seed);
-        record Call(String client, long invoked, long acts, long returns) {}
+        record Call(String client, long invokedAt, long effectiveAt, long returnedAt) {}
         List<Call> calls = new ArrayList<>();
-        long[] free = new long[clients];
+        long[] idleAt = new long[clients];
         for (int i = 0; i < operations; i++) {
             int client = i % clients;
-            long invoked = free[client] + random.nextLong(1, 20);
-            long acts = invoked + random.nextLong(1, 20);
-            long returns = acts + random.nextLong(1, 20);
-            free[client] = returns;
-            calls.add(new Call("client-" + client, invoked, acts, returns));
+            long invokedAt = idleAt[client] + random.nextLong(1, 20);
+            long effectiveAt = invokedAt + random.nextLong(1, 20);
+            long returnedAt = effectiveAt + random.nextLong(1, 20);
+            idleAt[client] = returnedAt;
+            calls.add(new Call("client-" + client, invokedAt, effectiveAt, returnedAt));
         }
-        calls.sort(Comparator.comparingLong(Call::acts));
-        List<Operation<Action>> history = new ArrayList<>();
+        calls.sort(Comparator.comparingLong(Call::effectiveAt));
+        List<ClientOperation<Action>> history = new ArrayList<>();
         Optional<String> value = Optional.empty();
         for (Call call : calls) {
-            Action action = action(random, value, "v" + history.size());
-            boolean answered = random.nextInt(20) > 0;
-            boolean happened = answered || random.nextBoolean();
-            if (!answered && action instanceof CompareAndSet(var expected, var next, var swapped)) {
+            Action action = randomAction(random, value, "v" + history.size());
+            boolean completed = random.nextInt(20) > 0;
+            boolean tookEffect = completed || random.nextBoolean();
+            if (!completed && action instanceof CompareAndSet(var expected, var next, var swapped)) {
                 action = new CompareAndSet(expected, next, true);
-                happened &= swapped;
+                tookEffect &= swapped;
             }
-            if (happened) {
-                value = new Register().step(value, action).orElseThrow();
+            if (tookEffect) {
+                value = new RegisterModel().step(value, action).orElseThrow();
             }
             history.add(
-                    answered
-                            ? Operation.answered(
-                                    call.client(), action, call.invoked(), call.returns())
-                            : Operation.ambiguous(call.client(), action, call.invoked()));
+                    completed
+                            ? ClientOperation.completed(
+                                    call.client(), action, call.invokedAt(), call.returnedAt())
+                            : ClientOperation.ambiguous(call.client(), action, call.invokedAt()));
         }
         return history;
     }
 
-    private static Action action(RandomGenerator random, Optional<String> value, String fresh) {
+    private static Action randomAction(RandomGenerator random, Optional<String> value, String newValue) {
         return switch (random.nextInt(4)) {
-            case 0 -> new Write(fresh);
+            case 0 -> new Write(newValue);
             case 1 -> {
                 Optional<String> guess = random.nextBoolean() ? value : Optional.of("a wrong one");
-                yield new CompareAndSet(guess, fresh, guess.equals(value));
+                yield new CompareAndSet(guess, newValue, guess.equals(value));
             }
             default -> new Read(value);
         };
@@ -117,75 +117,75 @@ class RandomHistoriesTest {
     /**
  * Returns every variant of the history in which one read returns a value that a completed write had already replaced.
  */
-    private static List<List<Operation<Action>>> withAStaleRead(List<Operation<Action>> history) {
-        List<List<Operation<Action>>> broken = new ArrayList<>();
-        for (Operation<Action> old : history) {
-            for (Operation<Action> newer : history) {
+    private static List<List<ClientOperation<Action>>> staleReadVariants(List<ClientOperation<Action>> history) {
+        List<List<ClientOperation<Action>>> variants = new ArrayList<>();
+        for (ClientOperation<Action> old : history) {
+            for (ClientOperation<Action> newer : history) {
                 if (old.action() instanceof Write(String value)
                         && newer.action() instanceof Write
                         && isBefore(old, newer)) {
                     for (int i = 0; i < history.size(); i++) {
-                        Operation<Action> read = history.get(i);
+                        ClientOperation<Action> read = history.get(i);
                         if (read.action() instanceof Read && isBefore(newer, read)) {
-                            List<Operation<Action>> changed = new ArrayList<>(history);
-                            changed.set(i, with(read, new Read(Optional.of(value))));
-                            broken.add(changed);
+                            List<ClientOperation<Action>> changed = new ArrayList<>(history);
+                            changed.set(i, withAction(read, new Read(Optional.of(value))));
+                            variants.add(changed);
                         }
                     }
                 }
             }
         }
-        return broken;
+        return variants;
     }
 
     /**
  * Replaces about half of the read results with random values, which may be correct by chance.
  */
-    private static List<Operation<Action>> scramble(
-            List<Operation<Action>> history, RandomGenerator random) {
-        List<Operation<Action>> changed = new ArrayList<>();
-        for (Operation<Action> operation : history) {
+    private static List<ClientOperation<Action>> scrambleReads(
+            List<ClientOperation<Action>> history, RandomGenerator random) {
+        List<ClientOperation<Action>> changed = new ArrayList<>();
+        for (ClientOperation<Action> operation : history) {
             boolean change = operation.action() instanceof Read && random.nextBoolean();
             changed.add(
                     change
-                            ? with(operation, new Read(Optional.of("v" + random.nextInt(6))))
+                            ? withAction(operation, new Read(Optional.of("v" + random.nextInt(6))))
                             : operation);
         }
         return changed;
     }
 
-    private static Operation<Action> with(Operation<Action> operation, Action action) {
-        return new Operation<>(
-                operation.client(), action, operation.invoked(), operation.returned());
+    private static ClientOperation<Action> withAction(ClientOperation<Action> operation, Action action) {
+        return new ClientOperation<>(
+                operation.client(), action, operation.invokedAt(), operation.returnedAt());
     }
 
-    private static boolean isBefore(Operation<?> first, Operation<?> second) {
-        return first.returned().isPresent()
-                && first.returned().getAsLong() < second.invoked()
+    private static boolean isBefore(ClientOperation<?> first, ClientOperation<?> second) {
+        return first.returnedAt().isPresent()
+                && first.returnedAt().getAsLong() < second.invokedAt()
                 && !second.isAmbiguous();
     }
 
     /**
  * Tries every order of the operations, as a reference for the checker.
  */
-    private static boolean explainable(List<Operation<Action>> left, Optional<String> state) {
-        if (left.stream().allMatch(Operation::isAmbiguous)) {
+    private static boolean isLinearizableByBruteForce(List<ClientOperation<Action>> remaining, Optional<String> state) {
+        if (remaining.stream().allMatch(ClientOperation::isAmbiguous)) {
             return true;
         }
-        long firstAnswer =
-                left.stream()
+        long firstReturn =
+                remaining.stream()
                         .filter(operation -> !operation.isAmbiguous())
-                        .mapToLong(operation -> operation.returned().getAsLong())
+                        .mapToLong(operation -> operation.returnedAt().getAsLong())
                         .min()
                         .orElseThrow();
-        return left.stream()
-                .filter(operation -> operation.invoked() <= firstAnswer)
+        return remaining.stream()
+                .filter(operation -> operation.invokedAt() <= firstReturn)
                 .anyMatch(operation -> {
-                    List<Operation<Action>> others = new ArrayList<>(left);
+                    List<ClientOperation<Action>> others = new ArrayList<>(remaining);
                     others.remove(operation);
-                    return new Register()
+                    return new RegisterModel()
                             .step(state, operation.action())
-                            .map(after -> explainable(others, after))
+                            .map(after -> isLinearizableByBruteForce(others, after))
                             .orElse(false);
                 });
     }

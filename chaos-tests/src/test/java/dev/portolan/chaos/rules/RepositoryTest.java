@@ -22,12 +22,12 @@ import java.util.stream.Stream;
  * Enforces repository conventions: content that must not be committed, and the documentation that each module and package must have.
  */
 class RepositoryTest {
-    private static final Path ROOT = root();
+    private static final Path ROOT = findRoot();
 
     /**
  * An absolute path specific to a build machine. Does not match "network/" or "{x}/work/".
  */
-    private static final Pattern MACHINE_FOLDER =
+    private static final Pattern BUILD_MACHINE_PATH =
             Pattern.compile("(?<![\\w.}$*~/-])/(?:work|root)/[\\w.]");
 
     /**
@@ -52,24 +52,24 @@ class RepositoryTest {
     private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
 
     @Test
-    void namesNoFolderOfAMachineThatBuiltIt() throws Exception {
-        assertThat(linesThat(line -> MACHINE_FOLDER.matcher(line).find())).isEmpty();
+    void containsNoBuildMachinePaths() throws Exception {
+        assertThat(violatingLines(line -> BUILD_MACHINE_PATH.matcher(line).find())).isEmpty();
     }
 
     @Test
-    void namesNoPackageRegistry() throws Exception {
-        assertThat(linesThat(line -> REGISTRY_HOSTS.stream().anyMatch(line::contains))).isEmpty();
+    void containsNoPackageRegistryHosts() throws Exception {
+        assertThat(violatingLines(line -> REGISTRY_HOSTS.stream().anyMatch(line::contains))).isEmpty();
     }
 
     @Test
-    void bringsNoBuildWrapperAndNoBuiltClasses() throws Exception {
+    void containsNoBuildWrapperOrBuildOutput() throws Exception {
         assertThat(trackedFiles())
                 .noneMatch(file -> WRAPPER.matcher(file).matches())
                 .noneMatch(file -> file.endsWith(".class") || file.contains("/target/"));
     }
 
     @Test
-    void everyPackageSaysWhatItIsAndIsNullMarked() throws IOException {
+    void everyPackageHasJavadocAndIsNullMarked() throws IOException {
         var packages = new TreeSet<Path>();
         for (Path module : modules()) {
             Path sources = module.resolve("src/main/java");
@@ -81,16 +81,16 @@ class RepositoryTest {
             }
         }
         assertThat(packages).isNotEmpty();
-        var lacking = new ArrayList<Path>();
-        for (Path folder : packages) {
-            Path info = folder.resolve("package-info.java");
+        var undocumented = new ArrayList<Path>();
+        for (Path directory : packages) {
+            Path info = directory.resolve("package-info.java");
             if (!Files.exists(info)
                     || !Files.readString(info).contains("@NullMarked")
                     || !Files.readString(info).startsWith("/**")) {
-                lacking.add(ROOT.relativize(folder));
+                undocumented.add(ROOT.relativize(directory));
             }
         }
-        assertThat(lacking)
+        assertThat(undocumented)
                 .as("packages without a @NullMarked package-info with Javadoc")
                 .isEmpty();
     }
@@ -144,14 +144,14 @@ class RepositoryTest {
     }
 
     private interface LineRule {
-        boolean breaks(String line);
+        boolean isViolatedBy(String line);
     }
 
     /**
  * Returns {@code file:number: line} for each line of a tracked text file that violates the rule.
  */
-    private static List<String> linesThat(LineRule rule) throws Exception {
-        var found = new ArrayList<String>();
+    private static List<String> violatingLines(LineRule rule) throws Exception {
+        var violations = new ArrayList<String>();
         for (String name : trackedFiles()) {
             Path file = ROOT.resolve(name);
             if (!Files.isRegularFile(file)) {
@@ -161,15 +161,15 @@ class RepositoryTest {
             if (isBinary(content)) {
                 continue;
             }
-            int number = 0;
+            int lineNumber = 0;
             for (String line : (Iterable<String>) new String(content, UTF_8).lines()::iterator) {
-                number++;
-                if (rule.breaks(line)) {
-                    found.add(name + ":" + number + ": " + line.strip());
+                lineNumber++;
+                if (rule.isViolatedBy(line)) {
+                    violations.add(name + ":" + lineNumber + ": " + line.strip());
                 }
             }
         }
-        return found;
+        return violations;
     }
 
     /**
@@ -204,18 +204,18 @@ class RepositoryTest {
     }
 
     private static List<Path> modules() throws IOException {
-        try (Stream<Path> folders = Files.list(ROOT)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("pom.xml")))
+        try (Stream<Path> directories = Files.list(ROOT)) {
+            return directories.filter(directory -> Files.exists(directory.resolve("pom.xml")))
                     .sorted()
                     .toList();
         }
     }
 
-    private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("LICENSE"))) {
-            folder = folder.getParent();
+    private static Path findRoot() {
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.exists(directory.resolve("LICENSE"))) {
+            directory = directory.getParent();
         }
-        return folder;
+        return directory;
     }
 }

@@ -20,44 +20,44 @@ import java.util.List;
  * Runs the scenario with all faults, twice per seed, for as many seeds as fit in 20 s and for at least 20. A failure reports its seed: {@code -Dportolan.seed=N} replays it, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
  */
 final class JoinPlaceLoseRecoverTest {
-    private static final Duration TIME = Duration.ofSeconds(20);
-    private static final int AT_LEAST = 20;
+    private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
+    private static final int MIN_SEEDS = 20;
 
-    private final Scenario scenario = new JoinPlaceLoseRecover();
-    private final Simulation simulation = new Simulation(Scheduler.standard(), Faults.all());
+    private final SimulationScenario scenario = new JoinPlaceLoseRecover();
+    private final PlacementSimulation simulation = new PlacementSimulation(Scheduler.standard(), EnabledFaults.all());
 
     @Test
-    void keepsItsPromisesUnderEveryFaultAndTellsTheSameStoryTwice() throws IOException {
+    void holdsInvariantsUnderAllFaultsAndIsDeterministic() throws IOException {
         List<String> failures = new ArrayList<>();
         int decisions = 0;
-        Seeds seeds = Seeds.of(AT_LEAST, TIME);
+        Seeds seeds = Seeds.of(MIN_SEEDS, TIME_BUDGET);
         for (long seed : seeds) {
-            Simulation.Outcome outcome = simulation.run(scenario, seed);
+            PlacementSimulation.Outcome outcome = simulation.run(scenario, seed);
             decisions += outcome.decisions();
             if (!simulation.run(scenario, seed).equals(outcome)) {
                 failures.add(describe(outcome, "a second run with the same seed had a different outcome"));
             }
             outcome.violations().forEach(violation -> failures.add(describe(outcome, violation)));
         }
-        note(seeds.taken(), decisions, failures.size());
+        writeSummary(seeds.usedCount(), decisions, failures.size());
         assertThat(failures).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {31, 52, 55})
-    void keepsItsPromisesUnderSeedsThatHaveFoundFaults(long seed) {
+    void holdsInvariantsForSeedsThatOnceFoundBugs(long seed) {
         assertThat(simulation.run(scenario, seed).violations()).isEmpty();
     }
 
-    private static String describe(Simulation.Outcome outcome, String violation) {
+    private static String describe(PlacementSimulation.Outcome outcome, String violation) {
         return "seed %d: %s (to replay: -D%s=%d)"
-                .formatted(outcome.seed(), violation, Seeds.ONE, outcome.seed());
+                .formatted(outcome.seed(), violation, Seeds.SINGLE_SEED_PROPERTY, outcome.seed());
     }
 
-    private void note(int seeds, int decisions, int failures) throws IOException {
-        Path folder = Files.createDirectories(Path.of("target", "summary"));
+    private void writeSummary(int seeds, int decisions, int failures) throws IOException {
+        Path directory = Files.createDirectories(Path.of("target", "summary"));
         Files.writeString(
-                folder.resolve("simulation.txt"),
+                directory.resolve("simulation.txt"),
                 "simulation %s: %d seeds, twice each, %d decisions, %d failures%n"
                         .formatted(scenario.name(), seeds, decisions, failures));
     }

@@ -1,18 +1,18 @@
 package dev.portolan.chaos.simulation;
 
-import static dev.portolan.chaos.simulation.Told.deployment;
+import static dev.portolan.chaos.simulation.ScenarioHarness.deployment;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.placement.ProposedMoves;
-import dev.portolan.control.placement.RecalledDecisions;
+import dev.portolan.control.placement.RebalancePlanner;
+import dev.portolan.control.placement.DecisionReplayer;
 import dev.portolan.model.access.PolicyAuthor;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.ReplicaRule;
-import dev.portolan.model.rebalance.Budget;
+import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -33,57 +33,57 @@ import java.util.function.Consumer;
 final class PlacePermissionTest {
     @Test
     void aWorkloadWaitsForAGrantInItsNamespaceAndUsesOnlyThatCluster() {
-        asTenant(told -> {
-            grant(told, "other", "lon");
-            scale(told, 4);
-            assertThat(told.shares("web")).isEmpty();
-            assertThat(told.placement("web").status().reason())
+        asTenant(harness -> {
+            grant(harness, "other", "lon");
+            scale(harness, 4);
+            assertThat(harness.replicasByCluster("web")).isEmpty();
+            assertThat(harness.placement("web").status().reason())
                     .contains("\"edda\" lacks the verb \"place\"");
 
-            grant(told, "shop", "lon");
-            assertThat(told.shares("web")).isEqualTo(Map.of("lon", 4));
-            Verdict fra =
-                    new RecalledDecisions(Scheduler.standard(), told::state)
-                            .review(told.placement("web"))
+            grant(harness, "shop", "lon");
+            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("lon", 4));
+            PlacementVerdict fra =
+                    new DecisionReplayer(Scheduler.standard(), harness::state)
+                            .explain(harness.placement("web"))
                             .orElseThrow()
                             .verdicts()
                             .getFirst();
             assertThat(fra.refusedBy()).isEqualTo("permission");
             assertThat(fra.reason()).startsWith("PlacementPolicy shop/all may not use fra");
             assertThat(
-                            new ProposedMoves(Rebalancer.standard(), told::state, told::now)
-                                    .propose(new Budget(2, 10))
+                            new RebalancePlanner(Rebalancer.standard(), harness::state, harness::now)
+                                    .propose(new RebalanceBudget(2, 10))
                                     .waves())
                     .isEmpty();
         });
     }
 
     @Test
-    void revocationStopsGrowthButNoRunningReplica() {
-        asTenant(told -> {
-            grant(told, "shop", "lon");
-            scale(told, 2);
-            grant(told, "shop", "elsewhere");
-            scale(told, 4);
-            assertThat(told.shares("web")).isEqualTo(Map.of("lon", 2));
-            grant(told, "shop", "fra");
-            assertThat(told.shares("web")).isEqualTo(Map.of("fra", 2, "lon", 2));
+    void revocationStopsGrowthButKeepsRunningReplicas() {
+        asTenant(harness -> {
+            grant(harness, "shop", "lon");
+            scale(harness, 2);
+            grant(harness, "shop", "elsewhere");
+            scale(harness, 4);
+            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("lon", 2));
+            grant(harness, "shop", "fra");
+            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("fra", 2, "lon", 2));
         });
     }
 
     @Test
     void aNewAuthorTakesEffectWithoutAChangeOfTheSpec() {
-        asTenant(told -> {
-            scale(told, 2);
-            told.put(policyBy("system:masters"));
-            told.passAWhile();
-            assertThat(told.shares("web")).containsOnlyKeys("fra", "lon");
+        asTenant(harness -> {
+            scale(harness, 2);
+            harness.put(policyBy("system:masters"));
+            harness.settle();
+            assertThat(harness.replicasByCluster("web")).containsOnlyKeys("fra", "lon");
         });
     }
 
     @Test
     void aPreferredMemberNeedsPermissionButAPromotedReplicaDoesNot() {
-        asTenant(told -> {
+        asTenant(harness -> {
             Document application =
                     Document.parse(
                             """
@@ -91,45 +91,45 @@ final class PlacePermissionTest {
                              "spec": {"policyRef": "p", "preferredMember": "fra",
                                       "workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}
                             """);
-            told.put(application);
-            grant(told, "shop", "lon");
-            scale(told, 1);
-            assertThat(told.shares("web")).containsOnlyKeys("lon");
-            told.put(application.edit(root -> root.putObject("status").put("primary", "fra")));
-            told.passAWhile();
-            assertThat(told.shares("web")).containsOnlyKeys("fra");
+            harness.put(application);
+            grant(harness, "shop", "lon");
+            scale(harness, 1);
+            assertThat(harness.replicasByCluster("web")).containsOnlyKeys("lon");
+            harness.put(application.edit(root -> root.putObject("status").put("primary", "fra")));
+            harness.settle();
+            assertThat(harness.replicasByCluster("web")).containsOnlyKeys("fra");
         });
     }
 
     @Test
     void adoptionNeedsPermission() {
-        asTenant(told -> {
-            told.put(
-                    ClusterFixture.aCluster("old")
+        asTenant(harness -> {
+            harness.put(
+                    MemberClusterFixture.aCluster("old")
                             .document()
                             .edit(root ->
                                     root.withObject("/status/adoptable")
                                             .put("shop/web-deployment", 2)));
-            scale(told, 2);
-            assertThat(told.shares("web")).isEmpty();
+            scale(harness, 2);
+            assertThat(harness.replicasByCluster("web")).isEmpty();
         });
     }
 
     @Test
     void aPolicyWithoutAnAuthorPlacesWorkloadsButNoBindings() {
-        asTenant(told -> {
-            told.put(aPolicy("all").document());
-            told.put(
+        asTenant(harness -> {
+            harness.put(aPolicy("all").document());
+            harness.put(
                     aPolicy("old")
                             .selecting("rbac.authorization.k8s.io/v1", "RoleBinding")
                             .document());
-            grant(told, "shop", "lon");
-            scale(told, 1);
-            assertThat(told.shares("web")).containsOnlyKeys("fra", "lon");
+            grant(harness, "shop", "lon");
+            scale(harness, 1);
+            assertThat(harness.replicasByCluster("web")).containsOnlyKeys("fra", "lon");
             var key =
                     new ResourceKey(
                             ResourceType.PLACEMENTS, Namespace.of("shop"), "place-rolebinding");
-            Placement binding = Placement.read(told.state().get(key).orElseThrow().content());
+            Placement binding = Placement.read(harness.state().get(key).orElseThrow().content());
             assertThat(binding.spec().clusters()).isEmpty();
             assertThat(binding.status().reason()).contains("no recorded author");
         });
@@ -137,27 +137,27 @@ final class PlacePermissionTest {
 
     @Test
     void preemptionNamesNoWorkloadOfAnotherNamespace() {
-        Told.story(told -> {
-            told.join("fra", 1);
-            told.put(deployment("web", 1, "900m", "low"));
-            told.passAWhile();
-            told.put(aPolicy("all").inNamespace("bank").document());
-            told.put(
+        ScenarioHarness.run(harness -> {
+            harness.join("fra", 1);
+            harness.put(deployment("web", 1, "900m", "low"));
+            harness.settle();
+            harness.put(aPolicy("all").inNamespace("bank").document());
+            harness.put(
                     deployment("merger", 1, "900m", "high")
                             .edit(root -> root.withObject("/metadata").put("namespace", "bank")));
-            told.passAWhile();
-            assertThat(told.placement("web").toString())
+            harness.settle();
+            assertThat(harness.placement("web").toString())
                     .contains("for a workload of another namespace")
                     .doesNotContain("merger", "bank");
         });
     }
 
-    private static void asTenant(Consumer<Told> story) {
-        Told.story(told -> {
-            told.put(policyBy("team"));
-            told.join("fra", 4);
-            told.join("lon", 4);
-            story.accept(told);
+    private static void asTenant(Consumer<ScenarioHarness> steps) {
+        ScenarioHarness.run(harness -> {
+            harness.put(policyBy("team"));
+            harness.join("fra", 4);
+            harness.join("lon", 4);
+            steps.accept(harness);
         });
     }
 
@@ -172,13 +172,13 @@ final class PlacePermissionTest {
                                         Json.tree(new PolicyAuthor("edda", List.of(group)))));
     }
 
-    private static void scale(Told told, int replicas) {
-        told.put(deployment("web", replicas, "100m", ""));
-        told.passAWhile();
+    private static void scale(ScenarioHarness harness, int replicas) {
+        harness.put(deployment("web", replicas, "100m", ""));
+        harness.settle();
     }
 
-    private static void grant(Told told, String namespace, String cluster) {
-        told.put(
+    private static void grant(ScenarioHarness harness, String namespace, String cluster) {
+        harness.put(
                 Document.parse(
                         """
                         {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": {"name": "place"},
@@ -186,8 +186,8 @@ final class PlacePermissionTest {
                                     "resources": ["memberclusters"], "resourceNames": ["%s"]}]}
                         """
                                 .formatted(cluster)));
-        told.passAWhile();
-        told.put(
+        harness.settle();
+        harness.put(
                 Document.parse(
                         """
                         {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding",
@@ -195,6 +195,6 @@ final class PlacePermissionTest {
                          "subjects": [{"kind": "Group", "name": "team"}], "roleRef": {"kind": "ClusterRole", "name": "place"}}
                         """
                                 .formatted(namespace)));
-        told.passAWhile();
+        harness.settle();
     }
 }

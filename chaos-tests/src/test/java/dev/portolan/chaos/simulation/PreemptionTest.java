@@ -1,6 +1,6 @@
 package dev.portolan.chaos.simulation;
 
-import static dev.portolan.chaos.simulation.Told.deployment;
+import static dev.portolan.chaos.simulation.ScenarioHarness.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,41 +19,41 @@ import java.util.stream.LongStream;
  */
 final class PreemptionTest {
     @Test
-    void whatMattersLessGivesWayAndMovesWhereThereIsRoom() {
-        Told.story(told -> {
-            told.join("fra", 4);
-            told.put(deployment("batch", 4, "900m", "low"));
-            told.passAWhile();
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 4));
+    void lowerPriorityReplicasArePreemptedAndMoveToFreeCapacity() {
+        ScenarioHarness.run(harness -> {
+            harness.join("fra", 4);
+            harness.put(deployment("batch", 4, "900m", "low"));
+            harness.settle();
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 4));
 
-            told.put(deployment("bank", 2, "900m", "high"));
-            told.passAWhile();
-            assertThat(told.shares("bank")).isEqualTo(Map.of("fra", 2));
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 2));
-            assertThat(told.placement("batch").status().unplaced()).isEqualTo(2);
-            assertThat(told.placement("batch").status().history())
+            harness.put(deployment("bank", 2, "900m", "high"));
+            harness.settle();
+            assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("fra", 2));
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 2));
+            assertThat(harness.placement("batch").status().unplaced()).isEqualTo(2);
+            assertThat(harness.placement("batch").status().history())
                     .extracting(Placement.Decision::reason)
                     .anyMatch(reason -> reason.startsWith("2 leave fra for deployment/bank"));
-            assertThat(told.placement("bank").status().nominated()).isEmpty();
+            assertThat(harness.placement("bank").status().nominated()).isEmpty();
 
-            told.join("lon", 4);
-            told.passAWhile();
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 2, "lon", 2));
+            harness.join("lon", 4);
+            harness.settle();
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 2, "lon", 2));
         });
     }
 
     @Test
-    void whatLacksRoomAnywayDoesNotComeBackWhereItGaveWay() {
-        Told.story(told -> {
-            told.join("fra", 4);
-            told.put(deployment("batch", 9, "900m", "low"));
-            told.passAWhile();
+    void victimWithPendingReplicasDoesNotRetakeFreedCapacity() {
+        ScenarioHarness.run(harness -> {
+            harness.join("fra", 4);
+            harness.put(deployment("batch", 9, "900m", "low"));
+            harness.settle();
 
-            told.put(deployment("bank", 1, "900m", "high"));
-            told.passAWhile();
-            assertThat(told.shares("bank")).isEqualTo(Map.of("fra", 1));
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 3));
-            assertThat(told.placement("batch").status().unplaced()).isEqualTo(6);
+            harness.put(deployment("bank", 1, "900m", "high"));
+            harness.settle();
+            assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("fra", 1));
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 3));
+            assertThat(harness.placement("batch").status().unplaced()).isEqualTo(6);
         });
     }
 
@@ -66,63 +66,63 @@ final class PreemptionTest {
  */
     @ParameterizedTest
     @MethodSource("seeds")
-    void whoeverWasPromisedRoomGetsItThoughTheOthersCommitFailed(long seed) {
-        Told.story(
-                Faults.only(Fault.COMMITS_REFUSED, Fault.ANSWERS_LOST, Fault.LEADER_CHANGES),
+    void preemptorGetsNominatedCapacityEvenIfVictimCommitFails(long seed) {
+        ScenarioHarness.run(
+                EnabledFaults.only(SimulatedFault.COMMITS_REFUSED, SimulatedFault.RESPONSES_LOST, SimulatedFault.LEADER_CHANGES),
                 seed,
-                told -> {
-                    told.join("fra", 4);
-                    told.put(deployment("batch", 9, "900m", "low"));
-                    told.passAWhile();
+                harness -> {
+                    harness.join("fra", 4);
+                    harness.put(deployment("batch", 9, "900m", "low"));
+                    harness.settle();
 
                     for (int i = 0; i < 4; i++) {
-                        told.put(deployment("bank" + i, 1, "900m", "high"));
-                        told.passAWhile();
-                        assertThat(told.shares("bank" + i)).isEqualTo(Map.of("fra", 1));
+                        harness.put(deployment("bank" + i, 1, "900m", "high"));
+                        harness.settle();
+                        assertThat(harness.replicasByCluster("bank" + i)).isEqualTo(Map.of("fra", 1));
                     }
-                    assertThat(told.shares("batch")).isEmpty();
+                    assertThat(harness.replicasByCluster("batch")).isEmpty();
                 });
     }
 
     @Test
-    void nobodyGivesWayToAnEqualOrForNothing() {
-        Told.story(told -> {
-            told.join("fra", 4);
-            told.put(deployment("batch", 4, "900m", "low"));
-            told.passAWhile();
+    void doesNotPreemptForEqualPriorityOversizedPodOrPolicyNever() {
+        ScenarioHarness.run(harness -> {
+            harness.join("fra", 4);
+            harness.put(deployment("batch", 4, "900m", "low"));
+            harness.settle();
 
-            told.put(deployment("other", 1, "900m", "low"));
-            told.put(deployment("oversized", 1, "5", "high"));
-            told.put(deployment("non-preempting", 1, "900m", "non-preempting"));
-            told.passAWhile();
+            harness.put(deployment("other", 1, "900m", "low"));
+            harness.put(deployment("oversized", 1, "5", "high"));
+            harness.put(deployment("non-preempting", 1, "900m", "non-preempting"));
+            harness.settle();
 
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 4));
-            assertThat(told.shares("other")).isEmpty();
-            assertThat(told.shares("oversized")).isEmpty();
-            assertThat(told.shares("non-preempting")).isEmpty();
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 4));
+            assertThat(harness.replicasByCluster("other")).isEmpty();
+            assertThat(harness.replicasByCluster("oversized")).isEmpty();
+            assertThat(harness.replicasByCluster("non-preempting")).isEmpty();
         });
     }
 
     @Test
-    void takesOfThoseThatMatterLeastAndWithinTheirBudgets() {
-        Told.story(told -> {
-            told.join("fra", 8);
-            told.put(
+    void preemptsLowestPriorityFirstAndRespectsDisruptionBudgets() {
+        ScenarioHarness.run(harness -> {
+            harness.join("fra", 8);
+            harness.put(
                     Document.parse(
                             """
                             {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
                              "metadata": {"name": "batch", "namespace": "shop"},
                              "spec": {"minAvailable": 2, "selector": {"matchLabels": {"app": "batch"}}}}
                             """));
-            told.put(deployment("batch", 3, "900m", "low"));
-            told.put(deployment("web", 5, "900m", "normal"));
-            told.passAWhile();
+            harness.put(deployment("batch", 3, "900m", "low"));
+            harness.put(deployment("web", 5, "900m", "normal"));
+            harness.settle();
 
-            told.put(deployment("bank", 2, "900m", "high"));
-            told.passAWhile();
-            assertThat(told.shares("bank")).isEqualTo(Map.of("fra", 2));
-            assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 2));
-            assertThat(told.shares("web")).isEqualTo(Map.of("fra", 4));
+            harness.put(deployment("bank", 2, "900m", "high"));
+            harness.settle();
+            assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("fra", 2));
+            assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("fra", 2));
+            assertThat(harness.replicasByCluster("web")).isEqualTo(Map.of("fra", 4));
         });
     }
 }

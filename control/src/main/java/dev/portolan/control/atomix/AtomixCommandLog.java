@@ -1,19 +1,19 @@
 package dev.portolan.control.atomix;
 
-import dev.portolan.control.disk.ConfirmedRecord;
+import dev.portolan.control.disk.DurableIndexFile;
 import dev.portolan.control.disk.DirectoryLock;
 import dev.portolan.control.disk.FatalHandler;
-import dev.portolan.control.disk.Folder;
-import dev.portolan.control.disk.Opened;
+import dev.portolan.control.disk.LocalDisk;
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.log.AppliedIndex;
 import dev.portolan.control.log.DurableLog;
-import dev.portolan.control.log.Leader;
-import dev.portolan.control.log.LeaderCalls;
-import dev.portolan.control.log.LeaderState;
+import dev.portolan.control.log.LeaderEndpoint;
+import dev.portolan.control.log.LeaderClient;
+import dev.portolan.control.log.LeadershipNotifier;
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.RemoteLeader;
-import dev.portolan.control.log.RemoteStates;
-import dev.portolan.control.log.ReplicatedState;
+import dev.portolan.control.log.RemoteStateMachines;
+import dev.portolan.control.log.StateMachine;
 import dev.portolan.control.peer.PeerIdentity;
 import dev.portolan.control.peer.PeerTransport;
 import dev.portolan.model.control.Leadership;
@@ -34,46 +34,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current leader. {@link RaftNode} runs the guarded Atomix server, and {@link LeaderWatch} tracks whether this node leads.
+ * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current leader. {@link AtomixServer} runs the guarded Atomix server, and {@link AtomixLeaderTracker} tracks whether this node leads.
  */
 public final class AtomixCommandLog implements DurableLog {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixCommandLog.class);
 
     private final AtomixOptions options;
     private final DirectoryLock lock;
-    private final ConfirmedRecord record;
+    private final DurableIndexFile durableIndex;
     private final PeerTransport transport;
-    private final RaftNode node;
+    private final AtomixServer node;
     private final RaftContext raft;
-    private final LeaderWatch watch;
-    private final Leader here;
-    private final LeaderCalls calls;
-    private final AppliedIndex applied = new AppliedIndex();
-    private final LeaderState leadership = new LeaderState();
+    private final AtomixLeaderTracker leaderTracker;
+    private final LeaderEndpoint localLeader;
+    private final LeaderClient calls;
+    private final AppliedIndex appliedIndex = new AppliedIndex();
+    private final LeadershipNotifier leadership = new LeadershipNotifier();
 
     private AtomixCommandLog(
             AtomixOptions options,
             DirectoryLock lock,
-            ConfirmedRecord record,
+            DurableIndexFile durableIndex,
             PeerTransport transport,
-            ReplicatedState state,
-            FatalHandler fatal)
+            StateMachine state,
+            FatalHandler fatalHandler)
             throws IOException {
         this.options = options;
         this.lock = lock;
-        this.record = record;
+        this.durableIndex = durableIndex;
         this.transport = transport;
-        this.node = new RaftNode(options, transport, record, state, applied, fatal);
+        this.node = new AtomixServer(options, transport, durableIndex, state, appliedIndex, fatalHandler);
         this.raft = node.raft();
-        this.watch = new LeaderWatch(options.self(), options.timing().election(), node, leadership);
-        this.here =
-                new LocalLeader(
-                        watch,
+        this.leaderTracker = new AtomixLeaderTracker(options.self(), options.timing().electionTimeout(), node, leadership);
+        this.localLeader =
+                new AtomixLocalLeader(
+                        leaderTracker,
                         options.peers().size() == 1,
-                        options.timing().election().multipliedBy(2));
-        Leader there = new RemoteLeader(transport, this::otherLeader);
+                        options.timing().electionTimeout().multipliedBy(2));
+        LeaderEndpoint remoteLeader = new RemoteLeader(transport, this::remoteLeaderName);
         this.calls =
-                new LeaderCalls(() -> watch.isLeading() ? here : there, applied, node::isClosed);
+                new LeaderClient(() -> leaderTracker.isLeading() ? localLeader : remoteLeader, appliedIndex, node::isClosed);
     }
 
     /**
@@ -82,76 +82,76 @@ public final class AtomixCommandLog implements DurableLog {
  * @throws UncheckedIOException if the directory or the port cannot be used
  */
     public static AtomixCommandLog start(
-            AtomixOptions options, ReplicatedState state, FatalHandler fatal) {
-        Opened opened = new Opened();
+            AtomixOptions options, StateMachine state, FatalHandler fatalHandler) {
+        CloseableStack resources = new CloseableStack();
         try {
-            DirectoryLock lock = opened.add(DirectoryLock.of(options.directory()));
-            JournalScan journal = JournalScan.of(options.journal());
-            ConfirmedRecord record =
-                    opened.add(
-                            ConfirmedRecord.open(
-                                    Folder.at(options.directory()),
+            DirectoryLock lock = resources.add(DirectoryLock.acquire(options.directory()));
+            AtomixJournalScan journal = AtomixJournalScan.of(options.journalDirectory());
+            DurableIndexFile durableIndex =
+                    resources.add(
+                            DurableIndexFile.open(
+                                    LocalDisk.at(options.directory()),
                                     "confirmed",
-                                    journal.last(),
-                                    "the journal ends at entry " + journal.last(),
-                                    fatal));
-            Thread.ofVirtual().name("confirmed-record").start(record::forceNowAndThen);
-            PeerTransport transport = opened.add(transport(options));
-            state.meet(new RemoteStates(transport, options.self()));
-            RemoteStates.serve(transport, state);
+                                    journal.lastIndex(),
+                                    "the journal ends at entry " + journal.lastIndex(),
+                                    fatalHandler));
+            Thread.ofVirtual().name("confirmed-record").start(durableIndex::syncPeriodically);
+            PeerTransport transport = resources.add(createTransport(options));
+            state.setPeers(new RemoteStateMachines(transport, options.self()));
+            RemoteStateMachines.serve(transport, state);
             AtomixCommandLog log =
-                    new AtomixCommandLog(options, lock, record, transport, state, fatal);
+                    new AtomixCommandLog(options, lock, durableIndex, transport, state, fatalHandler);
             // The log now owns the resources opened above.
-            opened = new Opened();
-            opened.add(log);
-            log.run();
+            resources = new CloseableStack();
+            resources.add(log);
+            log.startServing();
             return log;
         } catch (IOException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw new UncheckedIOException(e);
         } catch (RuntimeException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw e;
         }
     }
 
-    private static PeerTransport transport(AtomixOptions options) throws IOException {
+    private static PeerTransport createTransport(AtomixOptions options) throws IOException {
         if (options.peers().size() == 1) {
-            return PeerTransport.alone();
+            return PeerTransport.standalone();
         }
-        return PeerTransport.among(
+        return PeerTransport.withStaticPeers(
                 options.peers().stream().collect(Collectors.toMap(NodeAddress::node, peer -> peer)),
                 new PeerIdentity(options.cluster(), options.self()),
                 options.credentials().orElseThrow());
     }
 
-    private void run() {
-        RemoteLeader.serve(transport, here, options.timing().election().multipliedBy(2));
-        node.guard(watch::onRole);
+    private void startServing() {
+        RemoteLeader.serve(transport, localLeader, options.timing().electionTimeout().multipliedBy(2));
+        node.installGuards(leaderTracker::onRoleChange);
         transport.start();
-        node.join();
+        node.bootstrap();
     }
 
     @Override
-    public LogIndex propose(byte[] command, Duration patience) {
-        return calls.propose(command, patience);
+    public LogIndex propose(byte[] command, Duration timeout) {
+        return calls.propose(command, timeout);
     }
 
     @Override
-    public LogIndex readIndex(Duration patience) {
-        return calls.readIndex(patience);
+    public LogIndex readIndex(Duration timeout) {
+        return calls.readIndex(timeout);
     }
 
     @Override
-    public LogIndex applied() {
-        return new LogIndex(applied.get());
+    public LogIndex appliedIndex() {
+        return new LogIndex(appliedIndex.get());
     }
 
     /**
  * Completes at once with index 0, because Atomix applies nothing until it has a leader.
  */
     @Override
-    public CompletableFuture<LogIndex> recalled() {
+    public CompletableFuture<LogIndex> whenReplayed() {
         return CompletableFuture.completedFuture(new LogIndex(0));
     }
 
@@ -166,8 +166,8 @@ public final class AtomixCommandLog implements DurableLog {
     }
 
     @Override
-    public long forced() {
-        return node.fsync().forced();
+    public long syncCount() {
+        return node.fsync().fsyncCount();
     }
 
     @Override
@@ -176,18 +176,18 @@ public final class AtomixCommandLog implements DurableLog {
             return;
         }
         leadership.close();
-        applied.close();
+        appliedIndex.close();
         transport.close();
-        node.close(watch::stop);
+        node.close(leaderTracker::stop);
         try (lock;
-                record) {
-            LOG.debug("log=closed confirmed={}", record.confirmed());
+                durableIndex) {
+            LOG.debug("log=closed confirmed={}", durableIndex.index());
         } catch (IOException e) {
             LOG.warn("log=closing cause=\"cannot close the durable index or the directory lock\"", e);
         }
     }
 
-    private @Nullable NodeName otherLeader() {
+    private @Nullable NodeName remoteLeaderName() {
         RaftMember leader = raft.getLeader();
         return leader == null || leader.memberId().id().equals(options.self().value())
                 ? null

@@ -2,7 +2,7 @@ package dev.portolan.control.atomix;
 
 import dev.portolan.control.peer.CredentialSource;
 import dev.portolan.control.peer.PeerSettings;
-import dev.portolan.control.raft.Timing;
+import dev.portolan.control.raft.RaftTiming;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
@@ -23,21 +23,21 @@ public record AtomixOptions(
         NodeName self,
         List<NodeAddress> peers,
         Path directory,
-        Timing timing,
+        RaftTiming timing,
         int segmentBytes,
         Optional<CredentialSource> credentials) {
     /**
- * The size limit of a journal entry. {@link Pieces} splits larger commands.
+ * The size limit of a journal entry. {@link CommandFragments} splits larger commands.
  */
-    static final int LARGEST_ENTRY = Pieces.LARGEST + 4 * 1024;
+    static final int MAX_ENTRY_BYTES = CommandFragments.MAX_FRAGMENT_BYTES + 4 * 1024;
 
     public AtomixOptions {
         peers = List.copyOf(peers);
-        PeerSettings.check(self, peers, peers.size() > 1, credentials);
-        if (segmentBytes < 2 * LARGEST_ENTRY) {
+        PeerSettings.validate(self, peers, peers.size() > 1, credentials);
+        if (segmentBytes < 2 * MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException(
                     "a segment must have at least "
-                            + 2 * LARGEST_ENTRY
+                            + 2 * MAX_ENTRY_BYTES
                             + " bytes, not "
                             + segmentBytes);
         }
@@ -46,11 +46,11 @@ public record AtomixOptions(
     /**
  * Returns the directory that Atomix manages.
  */
-    Path journal() {
+    Path journalDirectory() {
         return directory.resolve("raft");
     }
 
-    NodeAddress selfPeer() {
+    NodeAddress selfAddress() {
         return peers.stream().filter(peer -> peer.node().equals(self)).findFirst().orElseThrow();
     }
 }

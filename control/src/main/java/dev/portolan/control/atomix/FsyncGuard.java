@@ -14,7 +14,7 @@ final class FsyncGuard {
     /**
  * The journal operations that the guard needs.
  */
-    interface Journal {
+    interface SyncableJournal {
         long lastIndex();
 
         /**
@@ -26,78 +26,78 @@ final class FsyncGuard {
     /**
  * The last index known to be on disk, and the term in which it was synced.
  */
-    private record Mark(long term, long index) {}
+    private record SyncPoint(long term, long index) {}
 
-    private final Journal journal;
-    private final LongConsumer confirmed;
-    private final FatalHandler fatal;
-    private final AtomicLong forced = new AtomicLong();
-    private volatile long appended;
-    private volatile Mark mark = new Mark(0, 0);
+    private final SyncableJournal journal;
+    private final LongConsumer onDurable;
+    private final FatalHandler fatalHandler;
+    private final AtomicLong fsyncCount = new AtomicLong();
+    private volatile long appendedIndex;
+    private volatile SyncPoint syncPoint = new SyncPoint(0, 0);
 
     /**
- * @param confirmed receives the durable index after each fsync, before it is acknowledged
+ * @param onDurable receives the durable index after each fsync, before it is acknowledged
  */
-    FsyncGuard(Journal journal, LongConsumer confirmed, FatalHandler fatal) {
+    FsyncGuard(SyncableJournal journal, LongConsumer onDurable, FatalHandler fatalHandler) {
         this.journal = journal;
-        this.confirmed = confirmed;
-        this.fatal = fatal;
+        this.onDurable = onDurable;
+        this.fatalHandler = fatalHandler;
     }
 
     /**
- * Records the last appended index, so that one fsync in {@link #beforeApply} covers later entries too. Called on the appending thread.
+ * Records the last appended index, so that one fsync in {@link #syncBeforeApply} covers later entries too. Called on the appending thread.
  */
-    void appended() {
-        appended = journal.lastIndex();
+    void onAppended() {
+        appendedIndex = journal.lastIndex();
     }
 
     /**
  * Syncs the leader's journal unless {@code index} is already durable. Skipping is safe because a leader's log only grows within a term.
  */
-    void beforeCount(long term, long index) {
-        if (!covers(term, index)) {
-            long last = journal.lastIndex();
-            force(term, last, last);
+    void syncBeforeCommit(long term, long index) {
+        if (!isDurable(term, index)) {
+            long lastIndex = journal.lastIndex();
+            force(term, lastIndex, lastIndex);
         }
     }
 
     /**
  * Syncs unconditionally, because a follower's log may have been truncated and rewritten below the last sync point.
  */
-    void beforeConfirm(long term) {
-        long last = journal.lastIndex();
-        force(term, last, last);
+    void syncBeforeAck(long term) {
+        long lastIndex = journal.lastIndex();
+        force(term, lastIndex, lastIndex);
     }
 
     /**
  * Syncs unless {@code index} is already durable. Called on the apply thread.
  */
-    void beforeApply(long term, long index) {
-        if (!covers(term, index)) {
-            force(term, Math.max(index, appended), index);
+    void syncBeforeApply(long term, long index) {
+        if (!isDurable(term, index)) {
+            force(term, Math.max(index, appendedIndex), index);
         }
     }
 
-    boolean covers(long term, long index) {
-        Mark known = mark;
-        return known.term() == term && index <= known.index();
+    boolean isDurable(long term, long index) {
+        SyncPoint current = syncPoint;
+        return current.term() == term && index <= current.index();
     }
 
-    long forced() {
-        return forced.get();
+    long fsyncCount() {
+        return fsyncCount.get();
     }
 
-    private void force(long term, long last, long told) {
+    private void force(long term, long lastIndex, long reportedIndex) {
         try {
             journal.force();
         } catch (RuntimeException e) {
-            fatal.stop(
+            fatalHandler.stop(
                     "fsync of the journal failed; its content on disk is now unknown",
                     e);
             throw e;
         }
-        forced.incrementAndGet();
-        confirmed.accept(told);
-        mark = new Mark(term, last);
+        fsyncCount.incrementAndGet();
+        onDurable.accept(reportedIndex);
+        syncPoint = new SyncPoint(term, lastIndex);
     }
 }

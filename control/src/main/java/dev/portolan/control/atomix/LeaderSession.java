@@ -1,6 +1,6 @@
 package dev.portolan.control.atomix;
 
-import dev.portolan.control.log.LostException;
+import dev.portolan.control.log.LeadershipLostException;
 import dev.portolan.control.log.NotLeaderException;
 
 import io.atomix.cluster.MemberId;
@@ -37,44 +37,44 @@ final class LeaderSession {
     /**
  * The session never times out; the next leader closes it.
  */
-    private static final long FOR_EVER = Long.MAX_VALUE / 4;
+    private static final long NO_TIMEOUT = Long.MAX_VALUE / 4;
 
     /**
  * The number of commands after which Atomix's response cache is cleared. The cache serves retries, which this session never sends.
  */
-    private static final int TRIM_EVERY = 512;
+    private static final int TRIM_INTERVAL_COMMANDS = 512;
 
     private final RaftContext raft;
     private final FsyncGuard fsync;
     private final RaftRole role;
     private final long term;
-    private final long session;
-    private final LongSupplier applied;
-    private final Confirmation confirmation;
+    private final long sessionId;
+    private final LongSupplier appliedIndex;
+    private final LeadershipCheck leadershipCheck;
     private long sequence;
 
     private LeaderSession(
             RaftContext raft,
             FsyncGuard fsync,
-            LongSupplier applied,
+            LongSupplier appliedIndex,
             RaftRole role,
             long term,
-            long session) {
+            long sessionId) {
         this.raft = raft;
-        this.applied = applied;
-        this.confirmation = new Confirmation(raft, term);
+        this.appliedIndex = appliedIndex;
+        this.leadershipCheck = new LeadershipCheck(raft, term);
         this.fsync = fsync;
         this.role = role;
         this.term = term;
-        this.session = session;
+        this.sessionId = sessionId;
     }
 
     /**
  * Opens the session for a term that this node has just won. Completes on the Raft thread once the opening entry is applied.
- * @param applied supplies the index of the last locally applied command
+ * @param appliedIndex supplies the index of the last locally applied command
  */
-    static CompletableFuture<LeaderSession> begin(
-            RaftContext raft, FsyncGuard fsync, LongSupplier applied, LogType type) {
+    static CompletableFuture<LeaderSession> open(
+            RaftContext raft, FsyncGuard fsync, LongSupplier appliedIndex, AtomixServiceType type) {
         long term = raft.getTerm();
         RaftRole role = raft.getRaftRole();
         OpenSessionRequest request =
@@ -82,13 +82,13 @@ final class LeaderSession {
                         .withMemberId(MemberId.from("term-" + term))
                         .withServiceName(type.name())
                         .withServiceType(type)
-                        .withServiceConfig(LogType.configuration())
+                        .withServiceConfig(AtomixServiceType.configuration())
                         .withReadConsistency(ReadConsistency.LINEARIZABLE)
-                        .withMinTimeout(FOR_EVER)
-                        .withMaxTimeout(FOR_EVER)
+                        .withMinTimeout(NO_TIMEOUT)
+                        .withMaxTimeout(NO_TIMEOUT)
                         .build();
         var opened = role.onOpenSession(request);
-        fsync.appended();
+        fsync.onAppended();
         return opened.thenApplyAsync(
                 response -> {
                     if (response.status() != RaftResponse.Status.OK
@@ -96,7 +96,7 @@ final class LeaderSession {
                             || !raft.isLeader()) {
                         throw new IllegalStateException("lost leadership of term " + term + " before its session opened");
                     }
-                    return new LeaderSession(raft, fsync, applied, role, term, response.session());
+                    return new LeaderSession(raft, fsync, appliedIndex, role, term, response.session());
                 },
                 raft.getThreadContext());
     }
@@ -108,8 +108,8 @@ final class LeaderSession {
     /**
  * Returns true if the session's opening entry is on this node's disk, as every applied entry must be.
  */
-    boolean isForced() {
-        return fsync.covers(term, session);
+    boolean isDurable() {
+        return fsync.isDurable(term, sessionId);
     }
 
     /**
@@ -117,7 +117,7 @@ final class LeaderSession {
  */
     CompletableFuture<Long> append(byte[] command) {
         CompletableFuture<Long> index = CompletableFuture.completedFuture(0L);
-        for (byte[] entry : Pieces.of(term, command)) {
+        for (byte[] entry : CommandFragments.split(term, command)) {
             index = index.thenCombine(appendEntry(entry), Math::max);
         }
         return index;
@@ -125,39 +125,39 @@ final class LeaderSession {
 
     private CompletableFuture<Long> appendEntry(byte[] entry) {
         CompletableFuture<CommandResponse> response =
-                inOrder(
+                submitInOrder(
                         CommandRequest.builder()
-                                .withSession(session)
+                                .withSession(sessionId)
                                 .withSequence(++sequence)
                                 .withOperation(new PrimitiveOperation(WRITE, entry))
                                 .build());
-        fsync.appended();
-        if (sequence % TRIM_EVERY == 0) {
-            trim();
+        fsync.onAppended();
+        if (sequence % TRIM_INTERVAL_COMMANDS == 0) {
+            trimCachedResponses();
         }
-        return response.thenApply(answer -> {
-            if (answer.status() == RaftResponse.Status.OK) {
-                return answer.index();
+        return response.thenApply(reply -> {
+            if (reply.status() == RaftResponse.Status.OK) {
+                return reply.index();
             }
-            throw isHarmless(answer.error())
+            throw isSafeToRetry(reply.error())
                     ? new NotLeaderException()
-                    : new LostException(String.valueOf(answer.error()));
+                    : new LeadershipLostException(String.valueOf(reply.error()));
         });
     }
 
     /**
  * Resubmits a command until Atomix accepts it. Atomix updates the expected sequence number from two threads without a lock, so the number can go backwards. A command that then looks early would be parked forever, along with all later ones.
  */
-    private CompletableFuture<CommandResponse> inOrder(CommandRequest request) {
-        RaftSession own = raft.getSessions().getSession(session);
-        if (own == null) {
+    private CompletableFuture<CommandResponse> submitInOrder(CommandRequest request) {
+        RaftSession raftSession = raft.getSessions().getSession(sessionId);
+        if (raftSession == null) {
             return role.onCommand(request);
         }
         CompletableFuture<CommandResponse> response;
         do {
-            own.setRequestSequence(request.sequenceNumber() - 1);
+            raftSession.setRequestSequence(request.sequenceNumber() - 1);
             response = role.onCommand(request);
-        } while (own.getCommand(request.sequenceNumber()) != null);
+        } while (raftSession.getCommand(request.sequenceNumber()) != null);
         return response;
     }
 
@@ -165,18 +165,18 @@ final class LeaderSession {
  * Returns the current applied index once a majority confirms that this node still leads. The index covers every acknowledged command.
  */
     CompletableFuture<Long> readIndex() {
-        long index = applied.getAsLong();
-        return confirmation.ask().thenApply(confirmed -> index);
+        long index = appliedIndex.getAsLong();
+        return leadershipCheck.confirm().thenApply(confirmed -> index);
     }
 
-    boolean isCommitting() {
+    boolean hasUncommittedEntries() {
         return raft.getCommitIndex() < raft.getLogWriter().getLastIndex();
     }
 
     /** Closes the sessions of earlier leaders. */
-    void closeOthers() {
+    void closeOlderSessions() {
         for (RaftSession other : raft.getSessions().getSessions()) {
-            if (other.sessionId().id() < session) {
+            if (other.sessionId().id() < sessionId) {
                 var _ =
                         role.onCloseSession(
                                         CloseSessionRequest.builder()
@@ -186,27 +186,27 @@ final class LeaderSession {
                                         LOG.debug("session={} closed", other.sessionId()));
             }
         }
-        fsync.appended();
+        fsync.onAppended();
     }
 
-    private void trim() {
-        RaftSession own = raft.getSessions().getSession(session);
-        if (own != null) {
+    private void trimCachedResponses() {
+        RaftSession raftSession = raft.getSessions().getSession(sessionId);
+        if (raftSession != null) {
             var _ =
                     role.onKeepAlive(
                                     KeepAliveRequest.builder()
-                                            .withSessionIds(new long[] {session})
+                                            .withSessionIds(new long[] {sessionId})
                                             .withCommandSequences(
-                                                    new long[] {own.getCommandSequence()})
-                                            .withEventIndexes(new long[] {own.getEventIndex()})
+                                                    new long[] {raftSession.getCommandSequence()})
+                                            .withEventIndexes(new long[] {raftSession.getEventIndex()})
                                             .build())
                             .whenComplete(
-                                    (response, error) -> LOG.debug("session={} trimmed", session));
-            fsync.appended();
+                                    (response, error) -> LOG.debug("session={} trimmed", sessionId));
+            fsync.onAppended();
         }
     }
 
-    private static boolean isHarmless(RaftError error) {
+    private static boolean isSafeToRetry(RaftError error) {
         return error != null
                 && (error.type() == RaftError.Type.UNKNOWN_SESSION
                         || error.type() == RaftError.Type.ILLEGAL_MEMBER_STATE);

@@ -30,11 +30,11 @@ final class StaticMembership implements ClusterMembershipService {
                             Address.from(peer.host(), peer.port()));
             members.put(member.id(), member);
         }
-        Member found = members.get(MemberId.from(self.node().value()));
-        if (found == null) {
+        Member selfMember = members.get(MemberId.from(self.node().value()));
+        if (selfMember == null) {
             throw new IllegalArgumentException("node " + self.node() + " is not among its peers");
         }
-        this.local = found;
+        this.local = selfMember;
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.portolan.control.backup;
 
 import dev.portolan.control.snapshot.SnapshotArchive;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Restored;
+import dev.portolan.control.state.RestoredState;
 import dev.portolan.control.state.SnapshotCodec;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -16,11 +16,11 @@ import java.util.TreeMap;
 /**
  * The state of a control cluster at one log index, with metadata. The file uses the snapshot format with the metadata before the state, so checksums cover every byte and truncation is detected.
  */
-public record Backup(BackupLabel label, FederationState state) {
+public record Backup(BackupMetadata metadata, FederationState state) {
     public Backup {
-        if (!label.revision().equals(state.revision()) || label.objects() != state.size()) {
+        if (!metadata.revision().equals(state.revision()) || metadata.objectCount() != state.size()) {
             throw new IllegalArgumentException(
-                    "the metadata has revision " + label.revision() + " with " + label.objects() + " objects, but the state has revision " + state.revision() + " with " + state.size());
+                    "the metadata has revision " + metadata.revision() + " with " + metadata.objectCount() + " objects, but the state has revision " + state.revision() + " with " + state.size());
         }
     }
 
@@ -31,10 +31,10 @@ public record Backup(BackupLabel label, FederationState state) {
     public void write(OutputStream target) throws IOException {
         try {
             SnapshotArchive.write(
-                    label.index(),
+                    metadata.index(),
                     content -> {
-                        label.write(content);
-                        SnapshotCodec.write(Restored.withoutOldVersions(state), content);
+                        metadata.write(content);
+                        SnapshotCodec.write(RestoredState.withoutOldVersions(state), content);
                     },
                     target);
         } catch (UncheckedIOException e) {

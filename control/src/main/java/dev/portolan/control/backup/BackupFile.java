@@ -1,10 +1,10 @@
 package dev.portolan.control.backup;
 
-import dev.portolan.control.disk.Directories;
+import dev.portolan.control.disk.DataDirectories;
 import dev.portolan.control.snapshot.SnapshotArchive;
 import dev.portolan.control.snapshot.SnapshotException;
-import dev.portolan.control.snapshot.SnapshotFiles;
-import dev.portolan.control.state.FormatException;
+import dev.portolan.control.snapshot.SnapshotDirectory;
+import dev.portolan.control.state.StateFormatException;
 import dev.portolan.control.state.SnapshotCodec;
 
 import java.io.BufferedOutputStream;
@@ -25,11 +25,11 @@ import java.nio.file.attribute.PosixFilePermissions;
  */
 public final class BackupFile {
     private static final String REMEDY = "use another copy of it, or another backup";
-    private static final String UNFINISHED = ".unfinished";
+    private static final String TEMP_SUFFIX = ".unfinished";
 
     private BackupFile() {}
 
-    private interface Reader<T> {
+    private interface ContentReader<T> {
         T read(InputStream content) throws IOException;
     }
 
@@ -38,26 +38,26 @@ public final class BackupFile {
  * @param content the output of {@link Backup#write}
  * @throws BackupException if the file exists or cannot be written, or the content is incomplete; the temporary file is removed
  */
-    public static BackupLabel write(Path file, SnapshotFiles.Content content) {
-        Path whole = file.toAbsolutePath();
-        if (Files.exists(whole)) {
+    public static BackupMetadata write(Path file, SnapshotDirectory.ContentWriter content) {
+        Path target = file.toAbsolutePath();
+        if (Files.exists(target)) {
             throw new BackupException(
                     file + " already exists and will not be overwritten: choose another name");
         }
-        Path unfinished = whole.resolveSibling(whole.getFileName() + UNFINISHED);
+        Path tempFile = target.resolveSibling(target.getFileName() + TEMP_SUFFIX);
         try {
-            Files.deleteIfExists(unfinished);
-            write(content, unfinished);
-            BackupLabel label = readBack(unfinished, file);
-            Files.move(unfinished, whole, StandardCopyOption.ATOMIC_MOVE);
-            Directories.force(whole.getParent());
-            return label;
+            Files.deleteIfExists(tempFile);
+            write(content, tempFile);
+            BackupMetadata metadata = verifyWritten(tempFile, file);
+            Files.move(tempFile, target, StandardCopyOption.ATOMIC_MOVE);
+            DataDirectories.sync(target.getParent());
+            return metadata;
         } catch (IOException e) {
-            delete(unfinished, e);
+            deleteAfterFailure(tempFile, e);
             throw new BackupException(
                     file + " cannot be written (" + e.getMessage() + "): choose another location", e);
         } catch (RuntimeException e) {
-            delete(unfinished, e);
+            deleteAfterFailure(tempFile, e);
             throw e;
         }
     }
@@ -67,31 +67,31 @@ public final class BackupFile {
  * @throws BackupException if the file is damaged, incomplete, not a backup, or in a newer format
  */
     public static Backup read(Path file) {
-        return with(
+        return withContent(
                 file,
                 content ->
-                        new Backup(BackupLabel.read(content, file), SnapshotCodec.read(content)));
+                        new Backup(BackupMetadata.read(content, file), SnapshotCodec.read(content)));
     }
 
     /**
  * Verifies every checksum without loading the state into memory, and returns the metadata.
  * @throws BackupException in the same cases as {@link #read}
  */
-    public static BackupLabel check(Path file) {
-        return with(
+    public static BackupMetadata verify(Path file) {
+        return withContent(
                 file,
                 content -> {
-                    BackupLabel label = BackupLabel.read(content, file);
+                    BackupMetadata metadata = BackupMetadata.read(content, file);
                     content.transferTo(OutputStream.nullOutputStream());
-                    return label;
+                    return metadata;
                 });
     }
 
-    private static void write(SnapshotFiles.Content content, Path unfinished) throws IOException {
+    private static void write(SnapshotDirectory.ContentWriter content, Path tempFile) throws IOException {
         Files.createFile(
-                unfinished,
+                tempFile,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
+        try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE);
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel))) {
             content.writeTo(out);
             out.flush();
@@ -99,9 +99,9 @@ public final class BackupFile {
         }
     }
 
-    private static BackupLabel readBack(Path unfinished, Path file) {
+    private static BackupMetadata verifyWritten(Path tempFile, Path file) {
         try {
-            return check(unfinished);
+            return verify(tempFile);
         } catch (BackupException e) {
             throw new BackupException(
                     file + " was not created because verification failed: try again, on another disk if this one is faulty (" + e.getMessage() + ")",
@@ -109,21 +109,21 @@ public final class BackupFile {
         }
     }
 
-    private static void delete(Path unfinished, Exception cause) {
+    private static void deleteAfterFailure(Path tempFile, Exception cause) {
         try {
-            Files.deleteIfExists(unfinished);
+            Files.deleteIfExists(tempFile);
         } catch (IOException e) {
             cause.addSuppressed(e);
         }
     }
 
-    private static <T> T with(Path file, Reader<T> reader) {
+    private static <T> T withContent(Path file, ContentReader<T> reader) {
         try (SnapshotArchive archive = SnapshotArchive.open(file, REMEDY);
                 InputStream content = archive.content()) {
             return reader.read(content);
         } catch (SnapshotException e) {
             throw new BackupException(String.valueOf(e.getMessage()), e);
-        } catch (FormatException e) {
+        } catch (StateFormatException e) {
             throw new BackupException(
                     file + " contains data that this version cannot read (" + e.getMessage() + "): use the version that wrote it, or a newer one",
                     e);

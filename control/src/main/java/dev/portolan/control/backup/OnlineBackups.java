@@ -2,7 +2,7 @@ package dev.portolan.control.backup;
 
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.model.control.Backups;
+import dev.portolan.model.control.BackupSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,34 +13,34 @@ import java.util.function.Supplier;
 /**
  * Takes backups of a running node. The state is immutable, so it is encoded on the caller's thread while the node continues to apply writes.
  */
-public final class OnlineBackups implements Backups {
+public final class OnlineBackups implements BackupSource {
     private final String cluster;
-    private final Supplier<LogIndex> confirm;
+    private final Supplier<LogIndex> readIndex;
     private final Supplier<FederationState> state;
     private final InstantSource clock;
 
     /**
- * @param confirm obtains a read index and waits until it is applied locally
+ * @param readIndex obtains a read index and waits until it is applied locally
  * @param state supplies the latest local state
  */
     public OnlineBackups(
             String cluster,
-            Supplier<LogIndex> confirm,
+            Supplier<LogIndex> readIndex,
             Supplier<FederationState> state,
             InstantSource clock) {
         this.cluster = cluster;
-        this.confirm = confirm;
+        this.readIndex = readIndex;
         this.state = state;
         this.clock = clock;
     }
 
     @Override
     public void write(OutputStream target) throws IOException {
-        LogIndex index = confirm.get();
-        Instant taken = clock.instant();
-        FederationState copy = state.get();
-        BackupLabel label =
-                new BackupLabel(cluster, taken, true, index, index, copy.revision(), copy.size());
-        new Backup(label, copy).write(target);
+        LogIndex index = readIndex.get();
+        Instant takenAt = clock.instant();
+        FederationState snapshot = state.get();
+        BackupMetadata metadata =
+                new BackupMetadata(cluster, takenAt, true, index, index, snapshot.revision(), snapshot.size());
+        new Backup(metadata, snapshot).write(target);
     }
 }

@@ -23,15 +23,15 @@ public final class DirectoryLock implements AutoCloseable {
  * Locks the directory, creating it if necessary.
  * @throws IllegalStateException if this or another process already holds the lock
  */
-    public static DirectoryLock of(Path directory) throws IOException {
-        Directories.make(directory);
+    public static DirectoryLock acquire(Path directory) throws IOException {
+        DataDirectories.createOwnerOnly(directory);
         FileChannel channel =
                 FileChannel.open(
                         directory.resolve("in-use"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
         try {
-            if (lock(channel) == null) {
+            if (tryLock(channel) == null) {
                 throw new IllegalStateException(
                         directory
                                 + " is in use by another portoland; stop it or give this one"
@@ -49,7 +49,7 @@ public final class DirectoryLock implements AutoCloseable {
         channel.close();
     }
 
-    private static @Nullable FileLock lock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {

@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A flat directory of files, abstracted so that tests can inject a crash between any two operations. A file's content survives a power loss only after {@link DiskFile#force}, and its directory entry only after {@link #forceNames}. Thread-safe.
+ * A flat directory of files, abstracted so that tests can inject a crash between any two operations. A file's content survives a power loss only after {@link DiskFile#sync}, and its directory entry only after {@link #syncDirectory}. Thread-safe.
  */
 public interface Disk {
     /**
  * Returns the names of all files.
  */
-    List<String> names() throws IOException;
+    List<String> listFiles() throws IOException;
 
     /**
  * Creates an empty file, replacing any file with the same name.
@@ -36,12 +36,12 @@ public interface Disk {
 /**
  * Makes all earlier creations, renames and deletions durable.
  */
-    void forceNames() throws IOException;
+    void syncDirectory() throws IOException;
 
     /**
  * Returns an estimate of the usable space.
  */
-    long free() throws IOException;
+    long freeBytes() throws IOException;
 
     /**
  * Returns a file's path for use in messages, or the directory's path if {@code name} is empty.
@@ -51,13 +51,13 @@ public interface Disk {
     /**
  * Replaces a small file and syncs it. After a crash the file has either its old or its new content.
  */
-    default void replace(String name, ByteBuffer content) throws IOException {
-        String fresh = name + ".new";
-        try (DiskFile file = create(fresh)) {
+    default void writeAtomically(String name, ByteBuffer content) throws IOException {
+        String temporaryName = name + ".new";
+        try (DiskFile file = create(temporaryName)) {
             file.write(content, 0);
-            file.force();
+            file.sync();
         }
-        rename(fresh, name);
-        forceNames();
+        rename(temporaryName, name);
+        syncDirectory();
     }
 }

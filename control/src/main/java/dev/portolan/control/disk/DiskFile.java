@@ -23,7 +23,7 @@ public interface DiskFile extends AutoCloseable {
     /**
  * Blocks until all earlier writes are durable.
  */
-    void force() throws IOException;
+    void sync() throws IOException;
 
     @Override
     void close() throws IOException;

@@ -7,7 +7,7 @@ package dev.portolan.control.disk;
 public interface FatalHandler {
     /**
  * Stops the process.
- * @param what a one-sentence description of the failure
+ * @param message a one-sentence description of the failure
  */
-    void stop(String what, Throwable cause);
+    void stop(String message, Throwable cause);
 }

@@ -2,7 +2,7 @@ package dev.portolan.control.encryption;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -27,48 +27,48 @@ import java.util.concurrent.CompletableFuture;
  * clients list again after an old key was removed.
  */
 public final class EncryptingStore implements ResourceStore {
-    private final ResourceStore stored;
+    private final ResourceStore delegate;
     private final SecretCipher cipher;
 
-    public EncryptingStore(ResourceStore stored, SecretCipher cipher) {
-        this.stored = stored;
+    public EncryptingStore(ResourceStore delegate, SecretCipher cipher) {
+        this.delegate = delegate;
         this.cipher = cipher;
     }
 
     @Override
     public Revision revision() {
-        return stored.revision();
+        return delegate.revision();
     }
 
     @Override
     public List<ResourceType> types() {
-        return stored.types();
+        return delegate.types();
     }
 
     @Override
-    public Optional<StoredObject> get(ResourceKey key, ReadLevel level) {
-        return stored.get(key, level)
+    public Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
+        return delegate.get(key, level)
                 .map(object -> decrypt(object, StoreException.Reason.UNAVAILABLE));
     }
 
     @Override
-    public ResourceList list(ResourceType type, Namespace namespace, ReadLevel level) {
+    public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
         return decrypt(
-                type, stored.list(type, namespace, level), StoreException.Reason.UNAVAILABLE);
+                type, delegate.list(type, namespace, level), StoreException.Reason.UNAVAILABLE);
     }
 
     @Override
     public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
         return decrypt(
-                type, stored.listAt(type, namespace, revision), StoreException.Reason.EXPIRED);
+                type, delegate.listAt(type, namespace, revision), StoreException.Reason.EXPIRED);
     }
 
     @Override
     public WriteOutcome write(List<Write> transaction) {
         if (transaction.stream().noneMatch(write -> isSecret(write.key()))) {
-            return stored.write(transaction);
+            return delegate.write(transaction);
         }
-        return switch (stored.write(transaction.stream().map(this::encrypt).toList())) {
+        return switch (delegate.write(transaction.stream().map(this::encrypt).toList())) {
             case WriteOutcome.Written(var revision, var objects) ->
                     new WriteOutcome.Written(
                             revision,
@@ -89,10 +89,10 @@ public final class EncryptingStore implements ResourceStore {
     public Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
         if (!types.isEmpty() && !types.contains(ResourceType.SECRETS)) {
-            return stored.watch(types, namespace, from, listener);
+            return delegate.watch(types, namespace, from, listener);
         }
         var decrypting = new DecryptingListener(listener);
-        Subscription subscription = stored.watch(types, namespace, from, decrypting);
+        Subscription subscription = delegate.watch(types, namespace, from, decrypting);
         var _ = decrypting.failed.thenRun(subscription::close);
         return subscription;
     }
@@ -113,7 +113,7 @@ public final class EncryptingStore implements ResourceStore {
     private Document encrypt(ResourceKey key, Document secret) {
         Optional<String> keyId = activeKey();
         try {
-            return stored.get(key, new ReadLevel.NotOlderThan(stored.revision()))
+            return delegate.get(key, new ReadConsistency.NotOlderThan(delegate.revision()))
                     .filter(current ->
                             SecretCipher.keyOf(current).equals(keyId)
                                     && cipher.decrypt(current).content().isSameJson(secret))
@@ -131,14 +131,14 @@ public final class EncryptingStore implements ResourceStore {
      * write in clear or with a retired key.
      */
     private Optional<String> activeKey() {
-        return stored.get(EncryptionStatus.KEY, ReadLevel.LINEARIZABLE)
+        return delegate.get(EncryptionStatus.KEY, ReadConsistency.LINEARIZABLE)
                 .flatMap(status -> EncryptionStatus.of(status.content()).active())
                 .or(() -> {
                     List<StoredObject> secrets =
-                            stored.list(
+                            delegate.list(
                                             ResourceType.SECRETS,
                                             Namespace.NONE,
-                                            new ReadLevel.NotOlderThan(stored.revision()))
+                                            new ReadConsistency.NotOlderThan(delegate.revision()))
                                     .items();
                     return secrets.isEmpty()
                             ? cipher.keyset().map(SecretKeyset::primary)

@@ -26,7 +26,7 @@ public record EncryptionStatus(
             new ResourceKey(
                     new ResourceType("", "configmaps"), Namespace.SYSTEM, "encryption-status");
     public static final String PLAINTEXT = "plaintext";
-    private static final String NODE = "node.";
+    private static final String NODE_PREFIX = "node.";
 
     public EncryptionStatus {
         inUse = List.copyOf(inUse);
@@ -39,13 +39,13 @@ public record EncryptionStatus(
         configMap
                 .textMap("data")
                 .forEach((name, keys) -> {
-                    if (name.startsWith(NODE)) {
-                        nodes.put(name.substring(NODE.length()), words(keys));
+                    if (name.startsWith(NODE_PREFIX)) {
+                        nodes.put(name.substring(NODE_PREFIX.length()), splitKeyIds(keys));
                     }
                 });
         return new EncryptionStatus(
                 configMap.optionalText("data", "active"),
-                words(configMap.text("data", "inUse")),
+                splitKeyIds(configMap.text("data", "inUse")),
                 nodes);
     }
 
@@ -88,11 +88,11 @@ public record EncryptionStatus(
             active.ifPresent(key -> data.put("active", key));
             data.put("inUse", String.join(" ", inUse));
             new TreeMap<>(nodes)
-                    .forEach((node, keys) -> data.put(NODE + node, String.join(" ", keys)));
+                    .forEach((node, keys) -> data.put(NODE_PREFIX + node, String.join(" ", keys)));
         });
     }
 
-    private static List<String> words(String text) {
+    private static List<String> splitKeyIds(String text) {
         return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 }

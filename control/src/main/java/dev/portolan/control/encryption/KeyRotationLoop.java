@@ -4,7 +4,7 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -38,7 +38,7 @@ public final class KeyRotationLoop implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int REWRITES_PER_STEP = 200;
 
-    private final ResourceStore stored;
+    private final ResourceStore rawStore;
     private final SecretCipher cipher;
     private final NodeName self;
     private final Supplier<List<String>> nodes;
@@ -53,17 +53,17 @@ public final class KeyRotationLoop implements AutoCloseable {
     private Map<Revision, String> keyByRevision = Map.of();
 
     /**
-     * @param stored the store that holds the envelopes
+     * @param rawStore the store that holds the envelopes
      * @param nodes the names of all nodes of the control cluster
      */
     public KeyRotationLoop(
-            ResourceStore stored,
+            ResourceStore rawStore,
             SecretCipher cipher,
             NodeName self,
             Supplier<List<String>> nodes,
             Leadership leadership,
             InstantSource clock) {
-        this.stored = stored;
+        this.rawStore = rawStore;
         this.cipher = cipher;
         this.self = self;
         this.nodes = nodes;
@@ -101,21 +101,21 @@ public final class KeyRotationLoop implements AutoCloseable {
 
     void step() {
         cipher.reload();
-        if (!stored.revision().isAfter(Revision.ZERO)) {
+        if (!rawStore.revision().isAfter(Revision.ZERO)) {
             return;
         }
         Optional<SecretKeyset> keyset = cipher.keyset();
-        Optional<StoredObject> object = stored.get(EncryptionStatus.KEY, ReadLevel.LOCAL);
+        Optional<StoredObject> object = rawStore.get(EncryptionStatus.KEY, ReadConsistency.LOCAL);
         if (object.isEmpty() && keyset.isEmpty()) {
             return;
         }
         Document configMap = object.map(StoredObject::content).orElseGet(this::newConfigMap);
         EncryptionStatus before = EncryptionStatus.of(configMap);
-        List<String> held =
+        List<String> localKeys =
                 keyset.map(keys -> List.copyOf(keys.ciphers().keySet())).orElse(List.of());
-        EncryptionStatus after = before.withReport(self.value(), held);
+        EncryptionStatus after = before.withReport(self.value(), localKeys);
         List<StoredObject> secrets = List.of();
-        if (leadership.leading().isPresent() && keyset.isPresent()) {
+        if (leadership.leaderTerm().isPresent() && keyset.isPresent()) {
             secrets = indexSecrets();
             after =
                     after.advance(
@@ -128,7 +128,7 @@ public final class KeyRotationLoop implements AutoCloseable {
         }
         if (after.active().isPresent()) {
             String active = after.active().get();
-            if (!held.contains(active)) {
+            if (!localKeys.contains(active)) {
                 throw new EncryptionException(
                         "the key file lacks the active key "
                                 + active
@@ -140,14 +140,14 @@ public final class KeyRotationLoop implements AutoCloseable {
 
     private List<StoredObject> indexSecrets() {
         List<StoredObject> secrets =
-                stored.list(ResourceType.SECRETS, Namespace.NONE, ReadLevel.LOCAL).items();
+                rawStore.list(ResourceType.SECRETS, Namespace.NONE, ReadConsistency.LOCAL).items();
         Map<Revision, String> keys = new HashMap<>();
         for (StoredObject secret : secrets) {
-            String known = keyByRevision.get(secret.revision());
+            String cachedKey = keyByRevision.get(secret.revision());
             keys.put(
                     secret.revision(),
-                    known != null
-                            ? known
+                    cachedKey != null
+                            ? cachedKey
                             : SecretCipher.keyOf(secret).orElse(EncryptionStatus.PLAINTEXT));
         }
         keyByRevision = keys;
@@ -159,7 +159,7 @@ public final class KeyRotationLoop implements AutoCloseable {
         Write write =
                 current.map(object -> Write.update(object.key(), configMap, object.revision()))
                         .orElseGet(() -> Write.create(EncryptionStatus.KEY, configMap));
-        return stored.write(write) instanceof WriteOutcome.Written;
+        return rawStore.write(write) instanceof WriteOutcome.Written;
     }
 
     /**
@@ -170,7 +170,7 @@ public final class KeyRotationLoop implements AutoCloseable {
         int rewritten = 0;
         EncryptionException failure = null;
         for (StoredObject secret : secrets) {
-            if (rewritten == REWRITES_PER_STEP || closed || leadership.leading().isEmpty()) {
+            if (rewritten == REWRITES_PER_STEP || closed || leadership.leaderTerm().isEmpty()) {
                 break;
             }
             if (active.equals(keyByRevision.get(secret.revision()))) {
@@ -182,7 +182,7 @@ public final class KeyRotationLoop implements AutoCloseable {
                                 secret.key(),
                                 cipher.decrypt(secret).content(),
                                 Optional.of(active));
-                if (stored.write(Write.update(secret.key(), envelope, secret.revision()))
+                if (rawStore.write(Write.update(secret.key(), envelope, secret.revision()))
                         instanceof WriteOutcome.Written) {
                     rewritten++;
                 }

@@ -54,27 +54,27 @@ public final class SecretCipher {
     }
 
     void reload() {
-        Optional<SecretKeyset> read =
+        Optional<SecretKeyset> loaded =
                 file.filter(path -> !Files.notExists(path)).map(SecretKeyset::read);
-        for (var entry : read.map(SecretKeyset::ciphers).orElse(Map.of()).entrySet()) {
-            Aead known = ciphers.putIfAbsent(entry.getKey(), entry.getValue());
-            if (known != null) {
-                requireSameKey(entry.getKey(), known, entry.getValue());
+        for (var entry : loaded.map(SecretKeyset::ciphers).orElse(Map.of()).entrySet()) {
+            Aead existing = ciphers.putIfAbsent(entry.getKey(), entry.getValue());
+            if (existing != null) {
+                requireSameKey(entry.getKey(), existing, entry.getValue());
             }
         }
-        keyset = read;
+        keyset = loaded;
     }
 
-    private void requireSameKey(String keyId, Aead known, Aead read) {
+    private void requireSameKey(String keyId, Aead existing, Aead loaded) {
         byte[] empty = {};
         try {
-            var _ = read.decrypt(known.encrypt(empty, empty), empty);
+            var _ = loaded.decrypt(existing.encrypt(empty, empty), empty);
         } catch (GeneralSecurityException e) {
             throw new EncryptionException(
                     "key "
                             + keyId
                             + " in "
-                            + source()
+                            + keyFileName()
                             + " has changed; copy the file again from another node",
                     e);
         }
@@ -92,7 +92,7 @@ public final class SecretCipher {
     public void requireReadable(List<StoredObject> secrets) {
         for (StoredObject secret : secrets) {
             if (keyOf(secret).isPresent()) {
-                var _ = open(secret);
+                var _ = decryptEnvelope(secret);
             }
         }
     }
@@ -135,10 +135,10 @@ public final class SecretCipher {
                         stored.key(),
                         stored.created(),
                         stored.revision(),
-                        stored.content().as(Document.class, _ -> open(stored)));
+                        stored.content().decodeCached(Document.class, _ -> decryptEnvelope(stored)));
     }
 
-    private Document open(StoredObject stored) {
+    private Document decryptEnvelope(StoredObject stored) {
         String keyId = keyOf(stored).orElseThrow();
         byte[] ciphertext =
                 Base64.getDecoder().decode(stored.content().text(ENVELOPE, "ciphertext"));
@@ -151,7 +151,7 @@ public final class SecretCipher {
         } catch (GeneralSecurityException | IOException e) {
             throw new EncryptionException(
                     "key %s in %s does not decrypt %s: the key or the stored Secret was altered"
-                            .formatted(keyId, source(), stored.key()),
+                            .formatted(keyId, keyFileName(), stored.key()),
                     e);
         }
     }
@@ -164,14 +164,14 @@ public final class SecretCipher {
                             .formatted(
                                     name,
                                     keyId,
-                                    source(),
+                                    keyFileName(),
                                     keyset.map(keys -> "holds only " + keys.ciphers().keySet())
                                             .orElse("does not exist")));
         }
         return cipher;
     }
 
-    private String source() {
+    private String keyFileName() {
         return file.map(Path::toString).orElse("the key file");
     }
 

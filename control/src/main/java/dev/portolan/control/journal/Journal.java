@@ -1,15 +1,15 @@
 package dev.portolan.control.journal;
 
-import dev.portolan.control.disk.ConfirmedRecord;
+import dev.portolan.control.disk.DurableIndexFile;
 import dev.portolan.control.disk.Disk;
-import dev.portolan.control.disk.DiskFailure;
+import dev.portolan.control.disk.DiskFailureHandler;
 import dev.portolan.control.disk.FatalHandler;
-import dev.portolan.control.disk.LostLog;
-import dev.portolan.control.disk.Opened;
-import dev.portolan.control.raft.Entry;
-import dev.portolan.control.raft.Log;
-import dev.portolan.control.raft.Position;
-import dev.portolan.control.raft.Snapshot;
+import dev.portolan.control.disk.LogCorruption;
+import dev.portolan.control.disk.CloseableStack;
+import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.LogStorage;
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftSnapshot;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,148 +24,148 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A node's write-ahead log: Raft entries in segment files, plus snapshots. An entry is durable only after {@link #force}; until then a power loss may discard it and all later entries. A disk error stops the process.
+ * A node's write-ahead log: Raft entries in segment files, plus snapshots. An entry is durable only after {@link #sync}; until then a power loss may discard it and all later entries. A disk error stops the process.
  * 
- * <p>Confined to one thread, except for {@link #save} and {@link #forced}.
+ * <p>Confined to one thread, except for {@link #saveSnapshot} and {@link #syncCount}.
  */
-public final class Journal implements Log, AutoCloseable {
+public final class Journal implements LogStorage, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    private static final String CONFIRMED = "confirmed";
-    private static final String COMMITTED = "committed";
+    private static final String DURABLE_INDEX_FILE = "confirmed";
+    private static final String COMMIT_INDEX_FILE = "committed";
 
-    private final Sizes sizes;
-    private final DiskFailure failure;
-    private final ConfirmedRecord confirmed;
-    private final ConfirmedRecord committed;
-    private final Snapshots snapshots;
-    private final JournalFiles files;
-    private final Tail tail;
-    private final AtomicLong forced = new AtomicLong();
-    private Terms terms;
-    private @Nullable Snapshot snapshot;
+    private final JournalSizes sizes;
+    private final DiskFailureHandler failureHandler;
+    private final DurableIndexFile durableIndex;
+    private final DurableIndexFile commitIndex;
+    private final RaftSnapshotStore snapshots;
+    private final JournalSegments segments;
+    private final LogEntryCache cache;
+    private final AtomicLong syncCount = new AtomicLong();
+    private TermIndex terms;
+    private @Nullable RaftSnapshot snapshot;
 
     private Journal(
-            Sizes sizes,
-            DiskFailure failure,
-            ConfirmedRecord confirmed,
-            ConfirmedRecord committed,
-            Snapshots snapshots,
-            JournalFiles files,
-            Terms terms) {
+            JournalSizes sizes,
+            DiskFailureHandler failureHandler,
+            DurableIndexFile durableIndex,
+            DurableIndexFile commitIndex,
+            RaftSnapshotStore snapshots,
+            JournalSegments segments,
+            TermIndex terms) {
         this.sizes = sizes;
-        this.failure = failure;
-        this.confirmed = confirmed;
-        this.committed = committed;
+        this.failureHandler = failureHandler;
+        this.durableIndex = durableIndex;
+        this.commitIndex = commitIndex;
         this.snapshots = snapshots;
-        this.files = files;
+        this.segments = segments;
         this.terms = terms;
-        this.tail = new Tail(sizes.tail(), files.last().index() + 1);
+        this.cache = new LogEntryCache(sizes.cacheBytes(), segments.last().index() + 1);
     }
 
     /**
  * Opens or creates the journal. Validates the existing files before modifying them, and truncates a torn tail if it was never acknowledged.
- * @param id the node's disk ID
+ * @param diskId the node's disk ID
  * @param background runs slow file operations, in submission order
  * @throws IllegalStateException if acknowledged data is corrupt or missing
  */
-    static Journal open(Disk disk, long id, Sizes sizes, Executor background, FatalHandler fatal)
+    static Journal open(Disk disk, long diskId, JournalSizes sizes, Executor background, FatalHandler fatalHandler)
             throws IOException {
-        Opened opened = new Opened();
+        CloseableStack resources = new CloseableStack();
         try {
-            Survey found = opened.add(Survey.of(disk, id));
-            Snapshots snapshots = new Snapshots(disk);
-            Optional<Snapshot> newest = snapshots.newest();
-            ConfirmedRecord record = opened.add(record(disk, found, newest.isPresent(), fatal));
-            Position covered = newest.map(Snapshot::last).orElse(Position.START);
-            long confirmed = record.confirmed();
-            boolean goesOn = found.goesOnFrom(covered, confirmed);
-            if (found.isTorn()) {
-                LOG.warn("journal=cut confirmed={} cause=\"{}\"", confirmed, found.end());
+            SegmentScan scan = resources.add(SegmentScan.of(disk, diskId));
+            RaftSnapshotStore snapshots = new RaftSnapshotStore(disk);
+            Optional<RaftSnapshot> newest = snapshots.newest();
+            DurableIndexFile indexFile = resources.add(openDurableIndex(disk, scan, newest.isPresent(), fatalHandler));
+            LogPosition snapshotPosition = newest.map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
+            long durableIndex = indexFile.index();
+            boolean continuesSnapshot = scan.continuesFrom(snapshotPosition, durableIndex);
+            if (scan.isTorn()) {
+                LOG.warn("journal=cut confirmed={} cause=\"{}\"", durableIndex, scan.describeEnd());
             }
-            JournalFiles files =
-                    JournalFiles.of(disk, id, sizes.file(), background, found, confirmed);
+            JournalSegments segments =
+                    JournalSegments.recover(disk, diskId, sizes.segmentBytes(), background, scan, durableIndex);
             Journal journal =
                     new Journal(
                             sizes,
-                            new DiskFailure(disk, fatal),
-                            record,
-                            opened.add(ConfirmedRecord.hint(disk, COMMITTED, fatal)),
+                            new DiskFailureHandler(disk, fatalHandler),
+                            indexFile,
+                            resources.add(DurableIndexFile.openLenient(disk, COMMIT_INDEX_FILE, fatalHandler)),
                             snapshots,
-                            files,
-                            found.terms());
-            if (!goesOn) {
-                journal.goOnBehind(covered);
+                            segments,
+                            scan.terms());
+            if (!continuesSnapshot) {
+                journal.resetTo(snapshotPosition);
             }
             journal.snapshot = newest.orElse(null);
-            journal.force();
+            journal.sync();
             return journal;
         } catch (IOException | RuntimeException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw e;
         }
     }
 
-    private static ConfirmedRecord record(
-            Disk disk, Survey found, boolean hasSnapshot, FatalHandler fatal) throws IOException {
-        if (hasSnapshot && !disk.names().contains(CONFIRMED)) {
-            throw LostLog.because(disk.describe(CONFIRMED) + " is missing although a snapshot exists");
+    private static DurableIndexFile openDurableIndex(
+            Disk disk, SegmentScan scan, boolean hasSnapshot, FatalHandler fatalHandler) throws IOException {
+        if (hasSnapshot && !disk.listFiles().contains(DURABLE_INDEX_FILE)) {
+            throw LogCorruption.exception(disk.describe(DURABLE_INDEX_FILE) + " is missing although a snapshot exists");
         }
-        return ConfirmedRecord.open(disk, CONFIRMED, found.last().index(), found.end(), fatal);
+        return DurableIndexFile.open(disk, DURABLE_INDEX_FILE, scan.last().index(), scan.describeEnd(), fatalHandler);
     }
 
     @Override
-    public Position base() {
-        return files.base();
+    public LogPosition base() {
+        return segments.base();
     }
 
     @Override
-    public long committed() {
-        return committed.confirmed();
+    public long commitIndex() {
+        return commitIndex.index();
     }
 
     /**
  * Stores the commit index as a hint for the next start.
  */
-    public void committed(long index) {
-        committed.raise(index);
+    public void saveCommitIndex(long index) {
+        commitIndex.advanceTo(index);
     }
 
     @Override
-    public Position last() {
-        return files.last();
+    public LogPosition last() {
+        return segments.last();
     }
 
     @Override
     public long term(long index) {
-        return terms.at(index);
+        return terms.termAt(index);
     }
 
     @Override
-    public List<Entry> read(long from, int bytes) {
-        if (tail.has(from)) {
-            return tail.read(from, bytes);
+    public List<LogEntry> read(long from, int maxBytes) {
+        if (cache.contains(from)) {
+            return cache.read(from, maxBytes);
         }
         if (from <= base().index() || from > last().index()) {
             throw new IllegalArgumentException(
                     "there is no entry " + from + " between " + base() + " and " + last());
         }
         try {
-            return files.read(from, bytes);
+            return segments.read(from, maxBytes);
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be read", e);
+            throw failureHandler.stop("the journal cannot be read", e);
         }
     }
 
     @Override
-    public void append(List<Entry> entries) {
+    public void append(List<LogEntry> entries) {
         try {
-            files.append(entries);
+            segments.append(entries);
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be written", e);
+            throw failureHandler.stop("the journal cannot be written", e);
         }
-        for (Entry entry : entries) {
+        for (LogEntry entry : entries) {
             terms.add(entry.index(), entry.term());
-            tail.add(entry);
+            cache.add(entry);
         }
     }
 
@@ -173,84 +173,84 @@ public final class Journal implements Log, AutoCloseable {
  * Blocks until all appended entries are durable.
  * @return false if there was nothing to sync
  */
-    public boolean force() {
-        failure.check();
+    public boolean sync() {
+        failureHandler.checkNotFailed();
         try {
-            if (!files.force()) {
+            if (!segments.sync()) {
                 return false;
             }
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be synced to disk", e);
+            throw failureHandler.stop("the journal cannot be synced to disk", e);
         }
-        forced.incrementAndGet();
-        confirmed.raise(last().index());
+        syncCount.incrementAndGet();
+        durableIndex.advanceTo(last().index());
         return true;
     }
 
     /**
  * Returns the number of syncs since the journal was opened. Thread-safe.
  */
-    public long forced() {
-        return forced.get();
+    public long syncCount() {
+        return syncCount.get();
     }
 
     @Override
-    public void cut(long index) {
+    public void truncateAfter(long index) {
         if (index >= last().index()) {
             return;
         }
-        confirmed.lower(index);
+        durableIndex.rewindTo(index);
         try {
-            files.cut(new Position(index, term(index)));
+            segments.truncateAfter(new LogPosition(index, term(index)));
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be truncated", e);
+            throw failureHandler.stop("the journal cannot be truncated", e);
         }
-        terms.cut(index);
-        tail.cut(index);
+        terms.truncateAfter(index);
+        cache.truncateAfter(index);
     }
 
     @Override
-    public Optional<Snapshot> snapshot() {
+    public Optional<RaftSnapshot> snapshot() {
         return Optional.ofNullable(snapshot);
     }
 
     /**
- * Writes a snapshot and blocks until it is durable. Follow it with {@link #use}. Thread-safe.
+ * Writes a snapshot and blocks until it is durable. Follow it with {@link #compact}. Thread-safe.
  * @throws UncheckedIOException if the thread is interrupted, which leaves the journal unchanged
  */
-    public void save(Snapshot taken) {
+    public void saveSnapshot(RaftSnapshot newSnapshot) {
         try {
-            snapshots.save(taken);
+            snapshots.save(newSnapshot);
         } catch (ClosedByInterruptException e) {
-            throw new UncheckedIOException("interrupted while writing " + taken, e);
+            throw new UncheckedIOException("interrupted while writing " + newSnapshot, e);
         } catch (IOException e) {
-            throw failure.stop(taken + " cannot be written", e);
+            throw failureHandler.stop(newSnapshot + " cannot be written", e);
         }
     }
 
     /**
- * Makes a snapshot written by {@link #save} the current one, and discards the entries that the previous snapshot covers. The previous snapshot thus remains a fallback if the new one is corrupt.
+ * Makes a snapshot written by {@link #saveSnapshot} the current one, and discards the entries that the previous snapshot covers. The previous snapshot thus remains a fallback if the new one is corrupt.
  */
-    public void use(Snapshot saved) {
-        Snapshot before = snapshot;
-        if (before != null && saved.last().index() <= before.last().index()) {
+    public void compact(RaftSnapshot saved) {
+        RaftSnapshot previous = snapshot;
+        if (previous != null && saved.lastIncluded().index() <= previous.lastIncluded().index()) {
             return;
         }
         snapshot = saved;
-        if (before != null) {
-            files.drop(before.last().index(), sizes.kept(), failure);
-            terms.forget(base().index());
+        if (previous != null) {
+            segments.compact(previous.lastIncluded().index(), sizes.retainedBytes(), failureHandler);
+            terms.discardBefore(base().index());
         }
     }
 
     @Override
-    public void restart(Snapshot installed) {
-        confirmed.lower(0);
-        save(installed);
+    public void installSnapshot(RaftSnapshot installed) {
+        durableIndex.rewindTo(0);
+        saveSnapshot(installed);
         try {
-            goOnBehind(installed.last());
+            resetTo(installed.lastIncluded());
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be reset to the installed snapshot", e);
+            throw failureHandler.stop("the journal cannot be reset to the installed snapshot", e);
         }
         snapshot = installed;
     }
@@ -258,19 +258,19 @@ public final class Journal implements Log, AutoCloseable {
     /**
  * Discards all entries and continues after {@code base}. A crash midway leaves some old entries, which is safe because the durable index is lowered first.
  */
-    private void goOnBehind(Position base) throws IOException {
-        confirmed.lower(0);
-        files.restart(base);
-        terms = new Terms(base);
-        tail.restart(base.index());
-        confirmed.raise(base.index());
+    private void resetTo(LogPosition base) throws IOException {
+        durableIndex.rewindTo(0);
+        segments.resetTo(base);
+        terms = new TermIndex(base);
+        cache.resetTo(base.index());
+        durableIndex.advanceTo(base.index());
     }
 
     /**
  * Returns the file with the last acknowledged index, which the owner must sync periodically.
  */
-    ConfirmedRecord confirmed() {
-        return confirmed;
+    DurableIndexFile durableIndex() {
+        return durableIndex;
     }
 
     /**
@@ -278,9 +278,9 @@ public final class Journal implements Log, AutoCloseable {
  */
     @Override
     public void close() throws IOException {
-        try (confirmed;
-                committed) {
-            files.close();
+        try (durableIndex;
+                commitIndex) {
+            segments.close();
         }
     }
 }

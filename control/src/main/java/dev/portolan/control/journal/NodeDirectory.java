@@ -1,12 +1,12 @@
 package dev.portolan.control.journal;
 
 import dev.portolan.control.disk.DirectoryLock;
-import dev.portolan.control.disk.DiskFailure;
+import dev.portolan.control.disk.DiskFailureHandler;
 import dev.portolan.control.disk.FatalHandler;
-import dev.portolan.control.disk.Folder;
-import dev.portolan.control.disk.LostLog;
-import dev.portolan.control.disk.Opened;
-import dev.portolan.control.raft.BallotBox;
+import dev.portolan.control.disk.LocalDisk;
+import dev.portolan.control.disk.LogCorruption;
+import dev.portolan.control.disk.CloseableStack;
+import dev.portolan.control.raft.HardStateStore;
 import dev.portolan.model.control.NodeName;
 
 import java.io.IOException;
@@ -29,22 +29,22 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class NodeDirectory implements AutoCloseable {
-    static final String JOURNAL = "journal";
+    static final String JOURNAL_DIRECTORY = "journal";
 
     /**
  * The subdirectory that the Atomix engine uses.
  */
-    private static final String ATOMIX = "raft";
+    private static final String ATOMIX_DIRECTORY = "raft";
 
-    private final Opened opened;
-    private final Identity identity;
-    private final BallotBox ballots;
+    private final CloseableStack resources;
+    private final DiskIdentity identity;
+    private final HardStateStore hardState;
     private final Journal journal;
 
-    private NodeDirectory(Opened opened, Identity identity, BallotBox ballots, Journal journal) {
-        this.opened = opened;
+    private NodeDirectory(CloseableStack resources, DiskIdentity identity, HardStateStore hardState, Journal journal) {
+        this.resources = resources;
         this.identity = identity;
-        this.ballots = ballots;
+        this.hardState = hardState;
         this.journal = journal;
     }
 
@@ -54,15 +54,15 @@ public final class NodeDirectory implements AutoCloseable {
  * @throws IllegalStateException if the directory is unusable, with the reason and the remedy
  */
     public static NodeDirectory open(
-            Path path, String cluster, NodeName self, RandomGenerator random, FatalHandler fatal) {
-        Opened opened = new Opened();
+            Path path, String cluster, NodeName self, RandomGenerator random, FatalHandler fatalHandler) {
+        CloseableStack resources = new CloseableStack();
         try {
-            return open(path.toAbsolutePath(), cluster, self, random, fatal, opened);
+            return open(path.toAbsolutePath(), cluster, self, random, fatalHandler, resources);
         } catch (IOException e) {
-            opened.closeAfter(e);
-            throw new IllegalStateException(refusal(path.toAbsolutePath(), e), e);
+            resources.closeOnFailure(e);
+            throw new IllegalStateException(describeOpenFailure(path.toAbsolutePath(), e), e);
         } catch (RuntimeException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw e;
         }
     }
@@ -72,61 +72,61 @@ public final class NodeDirectory implements AutoCloseable {
             String cluster,
             NodeName self,
             RandomGenerator random,
-            FatalHandler fatal,
-            Opened opened)
+            FatalHandler fatalHandler,
+            CloseableStack resources)
             throws IOException {
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new IllegalStateException(path + " is a file: --data-dir must be a directory");
         }
-        Folder folder = Folder.at(path);
+        LocalDisk directory = LocalDisk.at(path);
         if (!Files.isReadable(path) || !Files.isWritable(path)) {
             throw new AccessDeniedException(path.toString());
         }
-        opened.add(DirectoryLock.of(path));
-        boolean isNew = !folder.names().contains(JOURNAL);
+        resources.add(DirectoryLock.acquire(path));
+        boolean isNew = !directory.listFiles().contains(JOURNAL_DIRECTORY);
         if (isNew) {
-            refuseAtomix(path);
+            rejectAtomixData(path);
         }
-        Identity identity = Identity.of(folder, isNew, cluster, self, random);
-        Ballots ballots = Ballots.open(folder, isNew, new DiskFailure(folder, fatal));
+        DiskIdentity identity = DiskIdentity.readOrCreate(directory, isNew, cluster, self, random);
+        HardStateFile hardState = HardStateFile.open(directory, isNew, new DiskFailureHandler(directory, fatalHandler));
         ExecutorService background =
-                opened.add(
+                resources.add(
                         Executors.newSingleThreadExecutor(
                                 Thread.ofVirtual().name("journal-files").factory()));
         Journal journal =
-                opened.add(
+                resources.add(
                         Journal.open(
-                                Folder.at(path.resolve(JOURNAL)),
+                                LocalDisk.at(path.resolve(JOURNAL_DIRECTORY)),
                                 identity.disk(),
-                                Sizes.USUAL,
+                                JournalSizes.DEFAULT,
                                 background,
-                                fatal));
-        if (ballots.term() < journal.last().term()) {
-            throw LostLog.because(
+                                fatalHandler));
+        if (hardState.currentTerm() < journal.last().term()) {
+            throw LogCorruption.exception(
                     "%s has term %d in its ballot file but term %d in its journal"
-                            .formatted(path, ballots.term(), journal.last().term()));
+                            .formatted(path, hardState.currentTerm(), journal.last().term()));
         }
-        Thread.ofVirtual().name("confirmed-record").start(journal.confirmed()::forceNowAndThen);
-        return new NodeDirectory(opened, identity, ballots, journal);
+        Thread.ofVirtual().name("confirmed-record").start(journal.durableIndex()::syncPeriodically);
+        return new NodeDirectory(resources, identity, hardState, journal);
     }
 
-    private static void refuseAtomix(Path path) throws IOException {
-        Path files = path.resolve(ATOMIX);
-        if (!Files.isDirectory(files)) {
+    private static void rejectAtomixData(Path path) throws IOException {
+        Path atomixDirectory = path.resolve(ATOMIX_DIRECTORY);
+        if (!Files.isDirectory(atomixDirectory)) {
             return;
         }
-        try (Stream<Path> all = Files.list(files)) {
-            Optional<Path> found =
-                    all.filter(file -> file.getFileName().toString().matches("control-.*\\.log"))
+        try (Stream<Path> listing = Files.list(atomixDirectory)) {
+            Optional<Path> segment =
+                    listing.filter(file -> file.getFileName().toString().matches("control-.*\\.log"))
                             .findFirst();
-            if (found.isPresent()) {
+            if (segment.isPresent()) {
                 throw new IllegalStateException(
-                        found.get() + " was written by the Atomix engine, and this engine cannot read it: back up the control cluster with the version that wrote it, and restore it into empty directories");
+                        segment.get() + " was written by the Atomix engine, and this engine cannot read it: back up the control cluster with the version that wrote it, and restore it into empty directories");
             }
         }
     }
 
-    private static String refusal(Path path, IOException cause) {
+    private static String describeOpenFailure(Path path, IOException cause) {
         return cause instanceof AccessDeniedException denied
                 ? denied.getFile() + " is not readable and writable by this user: run portoland as the owner of " + path + ", or change its owner"
                 : path + " cannot be opened (" + cause.getMessage() + "): check that the disk is healthy and has free space, or use another --data-dir";
@@ -135,12 +135,12 @@ public final class NodeDirectory implements AutoCloseable {
     /**
  * Returns the disk ID, which changes only if the directory is lost and recreated. Never 0.
  */
-    public long disk() {
+    public long diskId() {
         return identity.disk();
     }
 
-    public BallotBox ballots() {
-        return ballots;
+    public HardStateStore hardState() {
+        return hardState;
     }
 
     public Journal journal() {
@@ -152,6 +152,6 @@ public final class NodeDirectory implements AutoCloseable {
  */
     @Override
     public void close() throws IOException {
-        opened.close();
+        resources.close();
     }
 }

@@ -16,14 +16,14 @@ public final class AppliedIndex {
     private record Waiter(long index, CompletableFuture<Long> reached) {}
 
     // guarded by this
-    private final PriorityQueue<Waiter> waiting =
+    private final PriorityQueue<Waiter> waiters =
             new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private boolean closed;
 
     /**
  * The lowest index that has a waiter. Below it, the apply thread takes no lock. That thread writes {@link #value} and then reads this field, and waiters do the opposite, so no wakeup is lost.
  */
-    private volatile long awaited = Long.MAX_VALUE;
+    private volatile long lowestAwaited = Long.MAX_VALUE;
 
     private volatile long value;
 
@@ -36,29 +36,29 @@ public final class AppliedIndex {
  */
     public void advance(long index) {
         value = Math.max(value, index);
-        if (value >= awaited) {
-            release();
+        if (value >= lowestAwaited) {
+            completeWaiters();
         }
     }
 
     /**
  * Returns a future that completes with {@code index} once this node has applied that entry.
  */
-    public CompletableFuture<Long> reached(long index) {
+    public CompletableFuture<Long> whenApplied(long index) {
         if (value >= index) {
             return CompletableFuture.completedFuture(index);
         }
         Waiter waiter = new Waiter(index, new CompletableFuture<>());
         synchronized (this) {
             if (closed) {
-                waiter.reached().completeExceptionally(closed());
+                waiter.reached().completeExceptionally(closedException());
                 return waiter.reached();
             }
-            waiting.add(waiter);
-            awaited = waiting.element().index();
+            waiters.add(waiter);
+            lowestAwaited = waiters.element().index();
         }
         if (value >= index) {
-            release();
+            completeWaiters();
         }
         return waiter.reached();
     }
@@ -67,27 +67,27 @@ public final class AppliedIndex {
  * Fails all current and future waits for entries that have not been applied.
  */
     public void close() {
-        List<Waiter> left;
+        List<Waiter> remaining;
         synchronized (this) {
             closed = true;
-            left = List.copyOf(waiting);
-            waiting.clear();
+            remaining = List.copyOf(waiters);
+            waiters.clear();
         }
-        left.forEach(waiter -> waiter.reached().completeExceptionally(closed()));
+        remaining.forEach(waiter -> waiter.reached().completeExceptionally(closedException()));
     }
 
-    private void release() {
+    private void completeWaiters() {
         List<Waiter> done = new ArrayList<>();
         synchronized (this) {
-            while (!waiting.isEmpty() && waiting.element().index() <= value) {
-                done.add(waiting.remove());
+            while (!waiters.isEmpty() && waiters.element().index() <= value) {
+                done.add(waiters.remove());
             }
-            awaited = waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().index();
+            lowestAwaited = waiters.isEmpty() ? Long.MAX_VALUE : waiters.element().index();
         }
         done.forEach(waiter -> waiter.reached().complete(waiter.index()));
     }
 
-    private static StoreException closed() {
+    private static StoreException closedException() {
         return new StoreException(Reason.CLOSED, "the log is closed");
     }
 }

@@ -9,7 +9,7 @@ public interface DurableLog extends CommandLog {
     /**
  * Returns a future that completes once the log has been replayed up to the commit index known at startup. Its value is that index, which is 0 for a new node.
  */
-    CompletableFuture<LogIndex> recalled();
+    CompletableFuture<LogIndex> whenReplayed();
 
     /**
  * Takes a snapshot and compacts the journal in the background. This also happens automatically as the log grows.
@@ -19,5 +19,5 @@ public interface DurableLog extends CommandLog {
     /**
  * Returns the number of journal syncs since this node started.
  */
-    long forced();
+    long syncCount();
 }

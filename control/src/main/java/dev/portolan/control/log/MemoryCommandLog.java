@@ -35,34 +35,34 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     private final Group group;
-    private final ReplicatedState state;
-    private final int number;
+    private final StateMachine stateMachine;
+    private final int nodeIndex;
     private final List<Runnable> listeners = new ArrayList<>();
     private long applied;
-    private boolean held;
+    private boolean paused;
     private boolean closed;
 
-    private MemoryCommandLog(Group group, ReplicatedState state) {
+    private MemoryCommandLog(Group group, StateMachine stateMachine) {
         this.group = group;
-        this.state = state;
-        this.number = group.nodes.size();
+        this.stateMachine = stateMachine;
+        this.nodeIndex = group.nodes.size();
         group.nodes.add(this);
     }
 
     /**
  * Creates one node per state machine. The first node is the leader of term 1.
  */
-    public static List<MemoryCommandLog> group(List<ReplicatedState> states) {
+    public static List<MemoryCommandLog> createGroup(List<StateMachine> stateMachines) {
         Group group = new Group();
-        states.forEach(state -> new MemoryCommandLog(group, state));
+        stateMachines.forEach(stateMachine -> new MemoryCommandLog(group, stateMachine));
         return List.copyOf(group.nodes);
     }
 
     @Override
-    public LogIndex propose(byte[] command, Duration patience) {
+    public LogIndex propose(byte[] command, Duration timeout) {
         synchronized (group) {
             checkOpen();
-            if (held) {
+            if (paused) {
                 throw new StoreException(Reason.UNAVAILABLE, "this node is paused");
             }
             group.entries.add(new Entry(new Term(group.term), command.clone()));
@@ -72,10 +72,10 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     @Override
-    public LogIndex readIndex(Duration patience) {
+    public LogIndex readIndex(Duration timeout) {
         synchronized (group) {
             checkOpen();
-            if (held) {
+            if (paused) {
                 throw new StoreException(Reason.UNAVAILABLE, "this node is paused");
             }
             return new LogIndex(applied);
@@ -83,7 +83,7 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     @Override
-    public LogIndex applied() {
+    public LogIndex appliedIndex() {
         synchronized (group) {
             return new LogIndex(applied);
         }
@@ -93,9 +93,9 @@ public final class MemoryCommandLog implements CommandLog {
     public Leadership leadership() {
         return new Leadership() {
             @Override
-            public Optional<Term> leading() {
+            public Optional<Term> leaderTerm() {
                 synchronized (group) {
-                    return group.leader == number && !closed
+                    return group.leader == nodeIndex && !closed
                             ? Optional.of(new Term(group.term))
                             : Optional.empty();
                 }
@@ -111,31 +111,31 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     /** Makes this node the leader of the next term. */
-    public void elect() {
-        List<Runnable> calls = new ArrayList<>();
+    public void becomeLeader() {
+        List<Runnable> toNotify = new ArrayList<>();
         synchronized (group) {
             group.term++;
-            group.leader = number;
-            group.nodes.forEach(node -> calls.addAll(node.listeners));
+            group.leader = nodeIndex;
+            group.nodes.forEach(node -> toNotify.addAll(node.listeners));
         }
-        calls.forEach(Runnable::run);
+        toNotify.forEach(Runnable::run);
     }
 
     /**
- * Stops this node from applying entries and serving requests until {@link #release}.
+ * Stops this node from applying entries and serving requests until {@link #resume}.
  */
-    public void hold() {
+    public void pause() {
         synchronized (group) {
-            held = true;
+            paused = true;
         }
     }
 
     /**
  * Resumes this node and applies the entries it missed.
  */
-    public void release() {
+    public void resume() {
         synchronized (group) {
-            held = false;
+            paused = false;
             catchUp();
         }
     }
@@ -146,7 +146,7 @@ public final class MemoryCommandLog implements CommandLog {
     public void restoreFrom(MemoryCommandLog other) {
         synchronized (group) {
             LogIndex index = new LogIndex(other.applied);
-            applied = state.restore(index, other.state.snapshot(index)).value();
+            applied = stateMachine.restore(index, other.stateMachine.snapshot(index)).value();
         }
     }
 
@@ -158,10 +158,10 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     private void catchUp() {
-        while (!held && !closed && applied < group.entries.size()) {
+        while (!paused && !closed && applied < group.entries.size()) {
             Entry entry = group.entries.get((int) applied);
             applied++;
-            state.apply(new LogIndex(applied), entry.term, entry.command.clone());
+            stateMachine.apply(new LogIndex(applied), entry.term, entry.command.clone());
         }
     }
 

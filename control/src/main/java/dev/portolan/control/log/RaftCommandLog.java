@@ -1,18 +1,18 @@
 package dev.portolan.control.log;
 
 import dev.portolan.control.disk.FatalHandler;
-import dev.portolan.control.disk.Opened;
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.journal.Journal;
 import dev.portolan.control.journal.NodeDirectory;
 import dev.portolan.control.peer.MessageKind;
 import dev.portolan.control.peer.PeerIdentity;
 import dev.portolan.control.peer.PeerTransport;
-import dev.portolan.control.raft.Letter;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.MessageCodec;
+import dev.portolan.control.raft.OutboundMessage;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.RaftMessageCodec;
 import dev.portolan.control.raft.Raft;
-import dev.portolan.control.raft.Snapshot;
-import dev.portolan.control.raft.Status;
+import dev.portolan.control.raft.RaftSnapshot;
+import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -41,36 +41,36 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The embedded log engine. It wires together the {@link Raft} algorithm, the {@link RaftLoop} that drives it over the {@link Journal} and the peer transport, and the {@link Applier} that applies committed entries.
+ * The embedded log engine. It wires together the {@link Raft} algorithm, the {@link RaftLoop} that drives it over the {@link Journal} and the peer transport, and the {@link ApplyLoop} that applies committed entries.
  */
-public final class RaftCommandLog implements DurableLog, Steering {
+public final class RaftCommandLog implements DurableLog, RaftAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCommandLog.class);
-    private static final MessageKind RAFT = new MessageKind(70, "raft", MessageCodec.LARGEST, 0);
+    private static final MessageKind RAFT = new MessageKind(70, "raft", RaftMessageCodec.MAX_MESSAGE_BYTES, 0);
 
-    private static final MessageKind STEER = new MessageKind(71, "steer", 4 * 1024, 16 * 1024);
+    private static final MessageKind ADMIN = new MessageKind(71, "steer", 4 * 1024, 16 * 1024);
 
     /**
  * The timeout for local requests to the Raft loop, which responds immediately unless the disk stalls.
  */
-    private static final Duration ANSWERING = Duration.ofSeconds(10);
+    private static final Duration LOOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeDirectory directory;
     private final PeerTransport transport;
-    private final ReplicatedState state;
-    private final FatalHandler fatal;
+    private final StateMachine stateMachine;
+    private final FatalHandler fatalHandler;
     private final AppliedIndex applied = new AppliedIndex();
-    private final LeaderState leadership = new LeaderState();
-    private final Applier applier;
+    private final LeadershipNotifier leadership = new LeadershipNotifier();
+    private final ApplyLoop applyLoop;
     private final RaftLoop loop;
-    private final LeaderCalls calls;
-    private final long remembered;
+    private final LeaderClient leaderClient;
+    private final long startupCommitIndex;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Function<byte[], byte[]>> answers = new CompletableFuture<>();
+    private final CompletableFuture<Function<byte[], byte[]>> adminHandler = new CompletableFuture<>();
 
     /**
  * Saves snapshots off the Raft and apply threads, because the time needed grows with the state.
  */
-    private final ExecutorService snapshots =
+    private final ExecutorService snapshotExecutor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("raft-snapshot").factory());
 
@@ -78,53 +78,53 @@ public final class RaftCommandLog implements DurableLog, Steering {
             RaftOptions options,
             NodeDirectory directory,
             PeerTransport transport,
-            ReplicatedState state,
-            FatalHandler fatal) {
+            StateMachine stateMachine,
+            FatalHandler fatalHandler) {
         this.directory = directory;
         this.transport = transport;
-        this.state = state;
-        this.fatal = fatal;
-        Members founding = options.join() ? Members.NONE : Members.founding(options.peers());
-        this.applier =
-                new Applier(
-                        state, applied, founding, this::save, () -> tell(new Input.Nudge()), fatal);
-        directory.journal().snapshot().ifPresent(applier::begin);
+        this.stateMachine = stateMachine;
+        this.fatalHandler = fatalHandler;
+        RaftMembership initialMembership = options.join() ? RaftMembership.NONE : RaftMembership.initial(options.peers());
+        this.applyLoop =
+                new ApplyLoop(
+                        stateMachine, applied, initialMembership, this::saveSnapshot, () -> enqueue(new RaftLoopEvent.WakeUp()), fatalHandler);
+        directory.journal().snapshot().ifPresent(applyLoop::restoreAtStartup);
         long start = System.nanoTime();
         Raft raft =
                 new Raft(
                         options.self(),
-                        directory.disk(),
+                        directory.diskId(),
                         options.timing(),
                         directory.journal(),
-                        directory.ballots(),
-                        founding,
+                        directory.hardState(),
+                        initialMembership,
                         new SecureRandom(),
                         0);
-        this.remembered = raft.committed();
+        this.startupCommitIndex = raft.commitIndex();
         this.loop =
                 new RaftLoop(
                         options.self(),
                         raft,
                         directory.journal(),
-                        applier,
+                        applyLoop,
                         applied,
                         leadership,
-                        new Network(transport, options),
-                        options.timing().election(),
+                        new TransportAdapter(transport, options),
+                        options.timing().electionTimeout(),
                         () -> System.nanoTime() - start,
-                        fatal);
-        Duration patience = options.timing().election().multipliedBy(2);
-        Leader here = new RaftLeader(loop);
-        Leader there = new RemoteLeader(transport, this::otherLeader);
-        this.calls =
-                new LeaderCalls(() -> loop.isLeading() ? here : there, applied, loop::isClosed);
-        RemoteLeader.serve(transport, here, patience);
-        RemoteStates.serve(transport, state);
+                        fatalHandler);
+        Duration timeout = options.timing().electionTimeout().multipliedBy(2);
+        LeaderEndpoint localLeader = new LocalRaftLeader(loop);
+        LeaderEndpoint remoteLeader = new RemoteLeader(transport, this::remoteLeaderName);
+        this.leaderClient =
+                new LeaderClient(() -> loop.isLeader() ? localLeader : remoteLeader, applied, loop::isClosed);
+        RemoteLeader.serve(transport, localLeader, timeout);
+        RemoteStateMachines.serve(transport, stateMachine);
         Executor threads = task -> Thread.ofVirtual().name("steering").start(task);
         transport.handle(
-                STEER, question -> answers.thenApplyAsync(how -> how.apply(question), threads));
-        transport.whileArriving(from -> loop.offer(new Input.Arriving(from)));
-        transport.hear(RAFT, (from, bytes) -> loop.receive(from, MessageCodec.CODEC.decode(bytes)));
+                ADMIN, request -> adminHandler.thenApplyAsync(handler -> handler.apply(request), threads));
+        transport.onPartialMessage(from -> loop.offer(new RaftLoopEvent.PartialMessage(from)));
+        transport.handleOneWay(RAFT, (from, bytes) -> loop.receive(from, RaftMessageCodec.CODEC.decode(bytes)));
     }
 
     /**
@@ -133,55 +133,55 @@ public final class RaftCommandLog implements DurableLog, Steering {
  * @throws UncheckedIOException if the directory or the port cannot be used
  */
     public static RaftCommandLog start(
-            RaftOptions options, ReplicatedState state, FatalHandler fatal) {
-        Opened opened = new Opened();
+            RaftOptions options, StateMachine stateMachine, FatalHandler fatalHandler) {
+        CloseableStack resources = new CloseableStack();
         try {
             NodeDirectory directory =
-                    opened.add(
+                    resources.add(
                             NodeDirectory.open(
                                     options.directory(),
                                     options.cluster(),
                                     options.self(),
                                     new SecureRandom(),
-                                    fatal));
-            PeerTransport transport = opened.add(transport(options));
-            state.meet(new RemoteStates(transport, options.self()));
-            RaftCommandLog log = new RaftCommandLog(options, directory, transport, state, fatal);
-            log.applier.start();
+                                    fatalHandler));
+            PeerTransport transport = resources.add(openTransport(options));
+            stateMachine.setPeers(new RemoteStateMachines(transport, options.self()));
+            RaftCommandLog log = new RaftCommandLog(options, directory, transport, stateMachine, fatalHandler);
+            log.applyLoop.start();
             log.loop.start();
             transport.start();
             return log;
         } catch (IOException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw new UncheckedIOException(e);
         } catch (RuntimeException e) {
-            opened.closeAfter(e);
+            resources.closeOnFailure(e);
             throw e;
         }
     }
 
-    private static PeerTransport transport(RaftOptions options) throws IOException {
+    private static PeerTransport openTransport(RaftOptions options) throws IOException {
         if (options.credentials().isEmpty()) {
-            return PeerTransport.alone();
+            return PeerTransport.standalone();
         }
-        return PeerTransport.within(
+        return PeerTransport.withDynamicPeers(
                 options.peers().stream().collect(Collectors.toMap(NodeAddress::node, peer -> peer)),
                 new PeerIdentity(options.cluster(), options.self()),
                 options.credentials().get());
     }
 
     @Override
-    public LogIndex propose(byte[] command, Duration patience) {
-        return calls.propose(command, patience);
+    public LogIndex propose(byte[] command, Duration timeout) {
+        return leaderClient.propose(command, timeout);
     }
 
     @Override
-    public LogIndex readIndex(Duration patience) {
-        return calls.readIndex(patience);
+    public LogIndex readIndex(Duration timeout) {
+        return leaderClient.readIndex(timeout);
     }
 
     @Override
-    public LogIndex applied() {
+    public LogIndex appliedIndex() {
         return new LogIndex(applied.get());
     }
 
@@ -191,33 +191,33 @@ public final class RaftCommandLog implements DurableLog, Steering {
     }
 
     @Override
-    public CompletableFuture<LogIndex> recalled() {
-        return applied.reached(remembered).thenApply(LogIndex::new);
+    public CompletableFuture<LogIndex> whenReplayed() {
+        return applied.whenApplied(startupCommitIndex).thenApply(LogIndex::new);
     }
 
     @Override
     public void compact() {
-        applier.snapshot();
+        applyLoop.requestSnapshot();
     }
 
     @Override
-    public long forced() {
-        return directory.journal().forced();
+    public long syncCount() {
+        return directory.journal().syncCount();
     }
 
     @Override
-    public Status status() {
-        CompletableFuture<Status> status = new CompletableFuture<>();
-        loop.put(new Input.Ask(status));
-        return answerOf(status, ANSWERING, Reason.CLOSED);
+    public RaftStatus status() {
+        CompletableFuture<RaftStatus> status = new CompletableFuture<>();
+        loop.put(new RaftLoopEvent.GetStatus(status));
+        return await(status, LOOP_TIMEOUT, Reason.CLOSED);
     }
 
     @Override
-    public boolean change(Function<Status, Members> next, Duration patience) {
+    public boolean changeMembership(Function<RaftStatus, RaftMembership> update, Duration timeout) {
         CompletableFuture<Long> index = new CompletableFuture<>();
-        loop.put(new Input.Change(next, index));
+        loop.put(new RaftLoopEvent.ChangeMembership(update, index));
         try {
-            answerOf(index, patience, Reason.AMBIGUOUS);
+            await(index, timeout, Reason.AMBIGUOUS);
             return true;
         } catch (NotLeaderException e) {
             return false;
@@ -225,23 +225,23 @@ public final class RaftCommandLog implements DurableLog, Steering {
     }
 
     @Override
-    public boolean handOver(NodeName to) {
-        CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        loop.put(new Input.HandOver(to, begun));
-        return answerOf(begun, ANSWERING, Reason.CLOSED);
+    public boolean transferLeadership(NodeName to) {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        loop.put(new RaftLoopEvent.TransferLeadership(to, started));
+        return await(started, LOOP_TIMEOUT, Reason.CLOSED);
     }
 
     @Override
-    public Optional<byte[]> askLeader(byte[] question, Duration patience) {
-        NodeName leader = otherLeader();
+    public Optional<byte[]> forwardToLeader(byte[] request, Duration timeout) {
+        NodeName leader = remoteLeaderName();
         if (leader == null) {
             return Optional.empty();
         }
         try {
             return Optional.of(
                     transport
-                            .call(leader, STEER, question, answer -> answer, patience)
-                            .get(patience.toMillis(), TimeUnit.MILLISECONDS));
+                            .call(leader, ADMIN, request, response -> response, timeout)
+                            .get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("leader={} answered=false cause=\"{}\"", leader, e.getMessage());
             return Optional.empty();
@@ -252,27 +252,27 @@ public final class RaftCommandLog implements DurableLog, Steering {
     }
 
     @Override
-    public void answer(Function<byte[], byte[]> how) {
-        answers.complete(how);
+    public void setRequestHandler(Function<byte[], byte[]> handler) {
+        adminHandler.complete(handler);
     }
 
     /**
  * Waits for a result from the Raft loop, and maps timeouts and lost leadership to {@link StoreException}.
  */
-    private static <T> T answerOf(CompletableFuture<T> answer, Duration patience, Reason inDoubt) {
+    private static <T> T await(CompletableFuture<T> response, Duration timeout, Reason timeoutReason) {
         try {
-            return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof LostException
-                    || !(e.getCause() instanceof RuntimeException known)) {
+            if (e.getCause() instanceof LeadershipLostException
+                    || !(e.getCause() instanceof RuntimeException cause)) {
                 throw new StoreException(Reason.AMBIGUOUS, String.valueOf(e.getMessage()), e);
             }
-            throw known;
+            throw cause;
         } catch (TimeoutException e) {
-            throw new StoreException(inDoubt, "timed out waiting for Raft to complete the request", e);
+            throw new StoreException(timeoutReason, "timed out waiting for Raft to complete the request", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(inDoubt, "interrupted while waiting for Raft to complete the request", e);
+            throw new StoreException(timeoutReason, "interrupted while waiting for Raft to complete the request", e);
         }
     }
 
@@ -283,9 +283,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
         }
         leadership.close();
         loop.close();
-        applier.close();
+        applyLoop.close();
         applied.close();
-        snapshots.shutdownNow();
+        snapshotExecutor.shutdownNow();
         transport.close();
         try {
             directory.close();
@@ -297,41 +297,41 @@ public final class RaftCommandLog implements DurableLog, Steering {
     /**
  * Makes a snapshot durable in the background, then has the Raft loop compact the journal.
  */
-    private void save(Snapshot taken) {
-        snapshots.execute(() -> {
+    private void saveSnapshot(RaftSnapshot snapshot) {
+        snapshotExecutor.execute(() -> {
             try {
-                state.awaitSnapshot();
-                directory.journal().save(taken);
-                tell(new Input.Taken(taken));
+                stateMachine.awaitSnapshot();
+                directory.journal().saveSnapshot(snapshot);
+                enqueue(new RaftLoopEvent.SnapshotSaved(snapshot));
             } catch (RuntimeException | Error e) {
                 if (!loop.isClosed()) {
-                    fatal.stop("a snapshot could not be written", e);
+                    fatalHandler.stop("a snapshot could not be written", e);
                 }
             }
         });
     }
 
-    private void tell(Input input) {
-        loop.put(input);
+    private void enqueue(RaftLoopEvent raftLoopEvent) {
+        loop.put(raftLoopEvent);
     }
 
-    private @Nullable NodeName otherLeader() {
-        return loop.isLeading() ? null : loop.leader();
+    private @Nullable NodeName remoteLeaderName() {
+        return loop.isLeader() ? null : loop.leader();
     }
 
     /**
  * Connects the Raft loop to the peer transport.
  */
-    private record Network(PeerTransport transport, RaftOptions options)
-            implements RaftLoop.Surroundings {
+    private record TransportAdapter(PeerTransport transport, RaftOptions options)
+            implements RaftLoop.Transport {
         @Override
-        public void send(Letter letter) {
-            transport.tell(letter.to(), RAFT, MessageCodec.CODEC.encode(letter.message()));
+        public void send(OutboundMessage outbound) {
+            transport.sendOneWay(outbound.to(), RAFT, RaftMessageCodec.CODEC.encode(outbound.message()));
         }
 
         @Override
-        public void meet(Collection<NodeAddress> peers) {
-            transport.meet(peers.stream().map(options::route).toList());
+        public void updatePeers(Collection<NodeAddress> peers) {
+            transport.updatePeers(peers.stream().map(options::resolve).toList());
         }
     }
 }

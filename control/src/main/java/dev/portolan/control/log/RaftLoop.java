@@ -2,15 +2,15 @@ package dev.portolan.control.log;
 
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.journal.Journal;
-import dev.portolan.control.membership.SlowDisk;
-import dev.portolan.control.raft.Echo;
-import dev.portolan.control.raft.Entry;
-import dev.portolan.control.raft.Letter;
-import dev.portolan.control.raft.Member;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Message;
-import dev.portolan.control.raft.Message.Excluded.Reason;
-import dev.portolan.control.raft.Outbox;
+import dev.portolan.control.membership.SlowDiskPolicy;
+import dev.portolan.control.raft.HeartbeatResponder;
+import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.OutboundMessage;
+import dev.portolan.control.raft.RaftMember;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.RaftMessage;
+import dev.portolan.control.raft.RaftMessage.Excluded.Reason;
+import dev.portolan.control.raft.ReadyMessages;
 import dev.portolan.control.raft.Raft;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -41,53 +41,53 @@ final class RaftLoop implements AutoCloseable {
     /**
  * When the queue is full, peer messages are dropped, which Raft tolerates, and client requests are rejected.
  */
-    private static final int WAITING = 16_384;
+    private static final int QUEUE_CAPACITY = 16_384;
 
-    private static final int BATCH = 1_024;
+    private static final int MAX_BATCH_EVENTS = 1_024;
 
     /**
  * The size of one batch of committed entries passed to the apply thread.
  */
-    private static final int HANDED = 1024 * 1024;
+    private static final int APPLY_BATCH_BYTES = 1024 * 1024;
 
-    private static final long CLOSING_MILLIS = 10_000;
+    private static final long WAIT_TIMEOUT_MILLIS = 10_000;
 
     /**
  * The interval at which a leader checks whether its disk is too slow.
  */
-    private static final long LOOK_AT_DISK = 1_000_000_000L;
+    private static final long DISK_CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
     /**
  * The interval between warnings that there is no leader, and the delay before the first one.
  */
-    private static final long COMPLAINING = 5_000_000_000L;
+    private static final long WARNING_INTERVAL_NANOS = 5_000_000_000L;
 
     /**
  * The loop's access to the network.
  */
-    interface Surroundings {
+    interface Transport {
         /**
  * Sends a message, best effort. Must not block.
  */
-        void send(Letter letter);
+        void send(OutboundMessage outbound);
 
         /**
  * Replaces the set of peers after a membership change.
  */
-        void meet(Collection<NodeAddress> peers);
+        void updatePeers(Collection<NodeAddress> peers);
     }
 
     private final NodeName self;
     private final Raft raft;
     private final Journal journal;
-    private final Applier applier;
+    private final ApplyLoop applyLoop;
     private final AppliedIndex applied;
-    private final LeaderState leadership;
-    private final Surroundings surroundings;
-    private final Duration silence;
+    private final LeadershipNotifier leadership;
+    private final Transport transport;
+    private final Duration electionTimeout;
     private final LongSupplier clock;
-    private final FatalHandler fatal;
-    private final BlockingQueue<Input> inputs = new LinkedBlockingQueue<>(WAITING);
+    private final FatalHandler fatalHandler;
+    private final BlockingQueue<RaftLoopEvent> events = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
     private final Thread thread = new Thread(this::run, "raft");
     private volatile boolean closed;
 
@@ -99,34 +99,34 @@ final class RaftLoop implements AutoCloseable {
     /**
  * Responds to heartbeats on network threads. The Raft thread clears it before sending any message that contradicts it.
  */
-    private volatile @Nullable Echo echo;
+    private volatile @Nullable HeartbeatResponder responder;
 
-    private volatile @Nullable Echoed echoed;
+    private volatile @Nullable LastHeartbeat lastHeartbeat;
 
     /**
  * The latest heartbeat that bypassed the loop, with its time on the loop's clock.
  */
-    private record Echoed(Echo echo, long at) {}
+    private record LastHeartbeat(HeartbeatResponder responder, long atNanos) {}
 
     // The fields below are confined to the Raft thread.
-    private final OpenCalls calls;
+    private final PendingLeaderRequests requests;
     private long term;
-    private long handedOn;
-    private long metSince = -1;
+    private long dispatchedIndex;
+    private long knownMembershipIndex = -1;
     private boolean installing;
 
     /**
  * A moving average of the journal's fsync time.
  */
-    private long forcing;
+    private long syncLatencyNanos;
 
-    private long diskLookedAtAt;
-    private long complainedAt;
+    private long lastDiskCheckAt;
+    private long lastWarningAt;
 
     /**
  * The index that this node must apply before it publishes its leadership.
  */
-    private long begun;
+    private long leaderReadyIndex;
 
     /**
  * Creates the loop without starting it.
@@ -136,25 +136,25 @@ final class RaftLoop implements AutoCloseable {
             NodeName self,
             Raft raft,
             Journal journal,
-            Applier applier,
+            ApplyLoop applyLoop,
             AppliedIndex applied,
-            LeaderState leadership,
-            Surroundings surroundings,
-            Duration silence,
+            LeadershipNotifier leadership,
+            Transport transport,
+            Duration electionTimeout,
             LongSupplier clock,
-            FatalHandler fatal) {
-        this.silence = silence;
+            FatalHandler fatalHandler) {
+        this.electionTimeout = electionTimeout;
         this.self = self;
         this.raft = raft;
-        this.calls = new OpenCalls(raft);
+        this.requests = new PendingLeaderRequests(raft);
         this.journal = journal;
-        this.applier = applier;
+        this.applyLoop = applyLoop;
         this.applied = applied;
         this.leadership = leadership;
-        this.surroundings = surroundings;
+        this.transport = transport;
         this.clock = clock;
-        this.fatal = fatal;
-        this.handedOn = applied.get();
+        this.fatalHandler = fatalHandler;
+        this.dispatchedIndex = applied.get();
     }
 
     void start() {
@@ -164,38 +164,38 @@ final class RaftLoop implements AutoCloseable {
     /**
  * Queues a peer's message, or drops it if the queue is full. A plain heartbeat is answered directly on the calling thread.
  */
-    void receive(NodeName from, Message message) {
-        Echo known = echo;
-        Optional<Message> answer = known == null ? Optional.empty() : known.answer(from, message);
-        if (known != null && answer.isPresent()) {
-            echoed = new Echoed(known, clock.getAsLong());
-            surroundings.send(new Letter(from, answer.get()));
+    void receive(NodeName from, RaftMessage message) {
+        HeartbeatResponder current = responder;
+        Optional<RaftMessage> response = current == null ? Optional.empty() : current.respond(from, message);
+        if (current != null && response.isPresent()) {
+            lastHeartbeat = new LastHeartbeat(current, clock.getAsLong());
+            transport.send(new OutboundMessage(from, response.get()));
         } else {
-            offer(new Input.Received(from, message));
+            offer(new RaftLoopEvent.MessageReceived(from, message));
         }
     }
 
     /**
  * Queues an event without blocking. Returns false if the queue is full or the loop is closed.
  */
-    boolean offer(Input input) {
-        return !closed && inputs.offer(input);
+    boolean offer(RaftLoopEvent event) {
+        return !closed && events.offer(event);
     }
 
     /**
  * Queues an event that must not be dropped, blocking while the queue is full.
  */
-    void put(Input input) {
+    void put(RaftLoopEvent event) {
         try {
-            while (!closed && !inputs.offer(input, CLOSING_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("node={} waiting={} cause=\"the disk is slow\"", self, inputs.size());
+            while (!closed && !events.offer(event, WAIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("node={} waiting={} cause=\"the disk is slow\"", self, events.size());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    boolean isLeading() {
+    boolean isLeader() {
         return self.equals(leader);
     }
 
@@ -213,9 +213,9 @@ final class RaftLoop implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        inputs.offer(new Input.Nudge());
+        events.offer(new RaftLoopEvent.WakeUp());
         try {
-            thread.join(CLOSING_MILLIS);
+            thread.join(WAIT_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -223,65 +223,65 @@ final class RaftLoop implements AutoCloseable {
 
     private void run() {
         try {
-            List<Input> batch = new ArrayList<>(BATCH);
+            List<RaftLoopEvent> batch = new ArrayList<>(MAX_BATCH_EVENTS);
             // Replay the entries known to be committed without waiting for a leader.
-            settle();
+            processReady();
             while (!closed) {
-                Input first =
-                        inputs.poll(
-                                Math.max(0, raft.wakeAt() - clock.getAsLong()),
+                RaftLoopEvent first =
+                        events.poll(
+                                Math.max(0, raft.nextDeadline() - clock.getAsLong()),
                                 TimeUnit.NANOSECONDS);
                 if (first != null) {
                     batch.add(first);
-                    inputs.drainTo(batch, BATCH - 1);
+                    events.drainTo(batch, MAX_BATCH_EVENTS - 1);
                 }
                 long now = clock.getAsLong();
-                Echoed answered = echoed;
-                if (answered != null) {
-                    raft.echoed(answered.echo().leader(), answered.echo().term(), answered.at());
+                LastHeartbeat heartbeat = lastHeartbeat;
+                if (heartbeat != null) {
+                    raft.onHeartbeatAnswered(heartbeat.responder().leader(), heartbeat.responder().term(), heartbeat.atNanos());
                 }
-                batch.forEach(input -> take(input, now));
+                batch.forEach(event -> handle(event, now));
                 batch.clear();
-                calls.append();
-                settle();
+                requests.appendBatch();
+                processReady();
             }
-            calls.lose();
+            requests.failAll();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             if (!closed) {
-                fatal.stop("the Raft loop failed", e);
+                fatalHandler.stop("the Raft loop failed", e);
             }
         }
     }
 
-    private void take(Input input, long now) {
-        switch (input) {
-            case Input.Received received -> raft.receive(received.from(), received.message(), now);
-            case Input.Arriving arriving -> raft.arriving(arriving.from(), now);
-            case Input.Propose proposal -> calls.propose(proposal);
-            case Input.Read read -> calls.read(read.index(), now);
-            case Input.Change change -> change(change, now);
-            case Input.HandOver order -> order.begun().complete(raft.handOver(order.to(), now));
-            case Input.Ask question -> question.status().complete(raft.status(now));
-            case Input.Installed installed -> {
+    private void handle(RaftLoopEvent event, long now) {
+        switch (event) {
+            case RaftLoopEvent.MessageReceived received -> raft.step(received.from(), received.message(), now);
+            case RaftLoopEvent.PartialMessage partial -> raft.onPartialMessage(partial.from(), now);
+            case RaftLoopEvent.Propose proposal -> requests.propose(proposal);
+            case RaftLoopEvent.ReadIndex read -> requests.readIndex(read.index(), now);
+            case RaftLoopEvent.ChangeMembership change -> changeMembership(change, now);
+            case RaftLoopEvent.TransferLeadership transfer -> transfer.started().complete(raft.transferLeadership(transfer.to(), now));
+            case RaftLoopEvent.GetStatus request -> request.status().complete(raft.status(now));
+            case RaftLoopEvent.SnapshotInstalled installed -> {
                 installing = false;
-                raft.installed(now);
-                handedOn = raft.committed();
+                raft.onSnapshotInstalled(now);
+                dispatchedIndex = raft.commitIndex();
             }
-            case Input.Taken taken -> {
-                journal.use(taken.snapshot());
-                raft.forget(taken.snapshot().last().index());
-                applier.written();
+            case RaftLoopEvent.SnapshotSaved saved -> {
+                journal.compact(saved.snapshot());
+                raft.compactMemberships(saved.snapshot().lastIncluded().index());
+                applyLoop.onSnapshotSaved();
             }
-            case Input.Nudge nudge -> {}
+            case RaftLoopEvent.WakeUp wakeUp -> {}
         }
     }
 
-    private void change(Input.Change change, long now) {
+    private void changeMembership(RaftLoopEvent.ChangeMembership change, long now) {
         try {
-            Members next = change.next().apply(raft.status(now));
-            calls.await(raft.change(next, now), change.index());
+            RaftMembership next = change.update().apply(raft.status(now));
+            requests.trackCommit(raft.proposeMembership(next, now), change.index());
         } catch (RuntimeException e) {
             change.index().completeExceptionally(e);
         }
@@ -290,44 +290,44 @@ final class RaftLoop implements AutoCloseable {
     /**
  * Advances Raft, sends and syncs until the journal has no unsynced entries, then publishes the results.
  */
-    private void settle() {
-        boolean unsettled = true;
-        while (unsettled) {
-            Outbox outbox = raft.turn(clock.getAsLong());
-            Echo before = echo;
-            if (before != null && !before.agreesWith(raft.echo())) {
-                echo = null;
+    private void processReady() {
+        boolean synced = true;
+        while (synced) {
+            ReadyMessages ready = raft.tick(clock.getAsLong());
+            HeartbeatResponder previous = responder;
+            if (previous != null && !previous.hasSameLeaderAndTerm(raft.heartbeatResponder())) {
+                responder = null;
             }
-            outbox.now().forEach(surroundings::send);
-            unsettled = force();
-            echo = raft.echo().orElse(null);
-            outbox.onceForced().forEach(surroundings::send);
+            ready.immediate().forEach(transport::send);
+            synced = syncJournal();
+            responder = raft.heartbeatResponder().orElse(null);
+            ready.afterSync().forEach(transport::send);
         }
-        raft.excluded().ifPresent(this::leave);
-        follow();
-        calls.answer(term, self.equals(leader));
-        handOn();
-        journal.committed(raft.committed());
+        raft.exclusionReason().ifPresent(this::stopExcluded);
+        publishState();
+        requests.completeReady(term, self.equals(leader));
+        dispatchCommitted();
+        journal.saveCommitIndex(raft.commitIndex());
     }
 
-    private boolean force() {
-        long begin = clock.getAsLong();
-        if (!journal.force()) {
+    private boolean syncJournal() {
+        long start = clock.getAsLong();
+        if (!journal.sync()) {
             return false;
         }
         long now = clock.getAsLong();
-        forcing += (now - begin - forcing) / 8;
-        raft.forced();
-        if (now >= diskLookedAtAt + LOOK_AT_DISK) {
-            diskLookedAtAt = now;
-            SlowDisk.successor(raft.status(now), Duration.ofNanos(forcing), silence)
-                    .ifPresent(better -> {
+        syncLatencyNanos += (now - start - syncLatencyNanos) / 8;
+        raft.onLogSynced();
+        if (now >= lastDiskCheckAt + DISK_CHECK_INTERVAL_NANOS) {
+            lastDiskCheckAt = now;
+            SlowDiskPolicy.chooseTransferee(raft.status(now), Duration.ofNanos(syncLatencyNanos), electionTimeout)
+                    .ifPresent(transferee -> {
                         LOG.warn(
                                 "node={} leader={} cause=\"transferring leadership: fsync takes {} ms on this node\"",
                                 self,
-                                better,
-                                TimeUnit.NANOSECONDS.toMillis(forcing));
-                        raft.handOver(better, now);
+                                transferee,
+                                TimeUnit.NANOSECONDS.toMillis(syncLatencyNanos));
+                        raft.transferLeadership(transferee, now);
                     });
         }
         return true;
@@ -336,29 +336,29 @@ final class RaftLoop implements AutoCloseable {
     /**
  * Publishes changes of term, leader and membership.
  */
-    private void follow() {
-        if (raft.term() != term || !raft.isLeading()) {
+    private void publishState() {
+        if (raft.term() != term || !raft.isEstablishedLeader()) {
             leadership.set(Optional.empty());
-            begun = 0;
+            leaderReadyIndex = 0;
         }
         if (raft.term() != term || !raft.leader().equals(Optional.ofNullable(leader))) {
             term = raft.term();
             leader = raft.leader().orElse(null);
             LOG.info("node={} term={} leader={}", self, term, leader == null ? "none" : leader);
         }
-        complain();
-        if (raft.isLeading()) {
-            begun = begun == 0 ? raft.committed() : begun;
-            if (applied.get() >= begun) {
+        warnIfLeaderless();
+        if (raft.isEstablishedLeader()) {
+            leaderReadyIndex = leaderReadyIndex == 0 ? raft.commitIndex() : leaderReadyIndex;
+            if (applied.get() >= leaderReadyIndex) {
                 leadership.set(Optional.of(new Term(term)));
             }
         }
-        if (raft.membersSince() != metSince) {
-            metSince = raft.membersSince();
-            Members members = raft.members();
-            LOG.info("node={} members={} since={}", self, members, metSince);
-            if (!members.all().isEmpty()) {
-                surroundings.meet(members.all().stream().map(Member::peer).toList());
+        if (raft.membershipIndex() != knownMembershipIndex) {
+            knownMembershipIndex = raft.membershipIndex();
+            RaftMembership membership = raft.membership();
+            LOG.info("node={} members={} since={}", self, membership, knownMembershipIndex);
+            if (!membership.all().isEmpty()) {
+                transport.updatePeers(membership.all().stream().map(RaftMember::address).toList());
             }
         }
     }
@@ -366,46 +366,46 @@ final class RaftLoop implements AutoCloseable {
     /**
  * Logs, rate-limited, which voters did not respond to the last campaign.
  */
-    private void complain() {
+    private void warnIfLeaderless() {
         long now = clock.getAsLong();
-        if (raft.silent().isEmpty() || now < complainedAt + COMPLAINING) {
+        if (raft.unresponsiveVoters().isEmpty() || now < lastWarningAt + WARNING_INTERVAL_NANOS) {
             return;
         }
-        complainedAt = now;
+        lastWarningAt = now;
         LOG.warn(
                 "node={} leader=none silent={} cause=\"{}\"",
                 self,
-                raft.silent(),
-                raft.membersSince() == 0
+                raft.unresponsiveVoters(),
+                raft.membershipIndex() == 0
                         ? "all initial nodes must be reachable to bootstrap the cluster"
-                        : "a leader needs a majority of " + raft.members());
+                        : "a leader needs a majority of " + raft.membership());
     }
 
-    private void handOn() {
+    private void dispatchCommitted() {
         if (installing) {
             return;
         }
-        raft.toInstall()
+        raft.pendingSnapshot()
                 .ifPresent(snapshot -> {
                     installing = true;
-                    applier.restore(snapshot, () -> put(new Input.Installed()));
+                    applyLoop.restore(snapshot, () -> put(new RaftLoopEvent.SnapshotInstalled()));
                 });
-        while (!installing && handedOn < raft.committed() && applier.hasRoom()) {
-            List<Entry> entries = journal.read(handedOn + 1, HANDED);
-            long beyond = entries.getLast().index() - raft.committed();
-            List<Entry> committed =
-                    beyond <= 0 ? entries : entries.subList(0, entries.size() - (int) beyond);
-            applier.apply(committed);
-            handedOn = committed.getLast().index();
+        while (!installing && dispatchedIndex < raft.commitIndex() && applyLoop.hasCapacity()) {
+            List<LogEntry> entries = journal.read(dispatchedIndex + 1, APPLY_BATCH_BYTES);
+            long uncommittedCount = entries.getLast().index() - raft.commitIndex();
+            List<LogEntry> committed =
+                    uncommittedCount <= 0 ? entries : entries.subList(0, entries.size() - (int) uncommittedCount);
+            applyLoop.apply(committed);
+            dispatchedIndex = committed.getLast().index();
         }
     }
 
-    private void leave(Reason reason) {
+    private void stopExcluded(Reason reason) {
         closed = true;
-        fatal.stop(
+        fatalHandler.stop(
                 switch (reason) {
                     case REMOVED -> "this node was removed from the control cluster";
-                    case ANOTHER_DISK ->
+                    case DISK_MISMATCH ->
                             "the control cluster knows node " + self + " by another disk ID, so the entries it acknowledged are lost. Remove it from the cluster, empty its data directory, add it again and start it with --join";
                 },
                 new IllegalStateException("excluded: " + reason));

@@ -2,7 +2,7 @@ package dev.portolan.control.log;
 
 import dev.portolan.control.peer.CredentialSource;
 import dev.portolan.control.peer.PeerSettings;
-import dev.portolan.control.raft.Timing;
+import dev.portolan.control.raft.RaftTiming;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param join true to wait to be added to an existing cluster instead of bootstrapping one
  * @param directory the node's data directory
  * @param credentials the peer TLS credentials; without them the node runs alone and opens no port
- * @param routes addresses to dial instead of the ones recorded in the membership
+ * @param addressOverrides addresses to dial instead of the ones recorded in the membership
  */
 public record RaftOptions(
         String cluster,
@@ -25,22 +25,22 @@ public record RaftOptions(
         List<NodeAddress> peers,
         boolean join,
         Path directory,
-        Timing timing,
+        RaftTiming timing,
         Optional<CredentialSource> credentials,
-        List<NodeAddress> routes) {
+        List<NodeAddress> addressOverrides) {
     public RaftOptions {
         peers = List.copyOf(peers);
-        routes = List.copyOf(routes);
-        PeerSettings.check(self, peers, peers.size() > 1 || join, credentials);
+        addressOverrides = List.copyOf(addressOverrides);
+        PeerSettings.validate(self, peers, peers.size() > 1 || join, credentials);
     }
 
     /**
  * Returns the address to dial for a peer.
  */
-    NodeAddress route(NodeAddress known) {
-        return routes.stream()
-                .filter(peer -> peer.node().equals(known.node()))
+    NodeAddress resolve(NodeAddress advertised) {
+        return addressOverrides.stream()
+                .filter(peer -> peer.node().equals(advertised.node()))
                 .findFirst()
-                .orElse(known);
+                .orElse(advertised);
     }
 }

@@ -14,18 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The {@link Leader} that forwards requests to another node over the peer transport.
+ * The {@link LeaderEndpoint} that forwards requests to another node over the peer transport.
  */
-public final class RemoteLeader implements Leader {
-    private static final int DONE = 0;
+public final class RemoteLeader implements LeaderEndpoint {
+    private static final int OK = 0;
     private static final int NOT_LEADER = 1;
-    private static final int LOST = 2;
-    private static final int ANSWER = 1 + Long.BYTES;
+    private static final int OUTCOME_UNKNOWN = 2;
+    private static final int RESPONSE_BYTES = 1 + Long.BYTES;
     private static final MessageKind PROPOSE =
-            new MessageKind(64, "propose", CommandLog.LARGEST_COMMAND, ANSWER);
-    private static final MessageKind READ_INDEX = new MessageKind(65, "read index", 0, ANSWER);
-    private static final WireCodec<Answer> ANSWERS =
-            new WireCodec<>("leader's answer", Answer::write, Answer::read);
+            new MessageKind(64, "propose", CommandLog.MAX_COMMAND_BYTES, RESPONSE_BYTES);
+    private static final MessageKind READ_INDEX = new MessageKind(65, "read index", 0, RESPONSE_BYTES);
+    private static final WireCodec<Response> RESPONSE_CODEC =
+            new WireCodec<>("leader's answer", Response::write, Response::read);
 
     private final PeerTransport transport;
     private final Supplier<@Nullable NodeName> leader;
@@ -42,60 +42,60 @@ public final class RemoteLeader implements Leader {
     /**
  * Registers the handlers for requests that peers forward to this node.
  */
-    public static void serve(PeerTransport transport, Leader here, Duration patience) {
-        transport.handle(PROPOSE, command -> answer(here.append(command, patience)));
-        transport.handle(READ_INDEX, nothing -> answer(here.confirmedIndex(patience)));
+    public static void serve(PeerTransport transport, LeaderEndpoint localLeader, Duration timeout) {
+        transport.handle(PROPOSE, command -> encodeResponse(localLeader.propose(command, timeout)));
+        transport.handle(READ_INDEX, emptyRequest -> encodeResponse(localLeader.readIndex(timeout)));
     }
 
     @Override
-    public CompletableFuture<Long> append(byte[] command, Duration patience) {
-        return ask(PROPOSE, command, patience);
+    public CompletableFuture<Long> propose(byte[] command, Duration timeout) {
+        return forward(PROPOSE, command, timeout);
     }
 
     @Override
-    public CompletableFuture<Long> confirmedIndex(Duration patience) {
-        return ask(READ_INDEX, new byte[0], patience);
+    public CompletableFuture<Long> readIndex(Duration timeout) {
+        return forward(READ_INDEX, new byte[0], timeout);
     }
 
-    private CompletableFuture<Long> ask(MessageKind kind, byte[] payload, Duration patience) {
-        NodeName there = leader.get();
-        if (there == null) {
+    private CompletableFuture<Long> forward(MessageKind kind, byte[] payload, Duration timeout) {
+        NodeName target = leader.get();
+        if (target == null) {
             return CompletableFuture.failedFuture(new NotLeaderException());
         }
         return transport
-                .call(there, kind, payload, ANSWERS::decode, patience)
-                .thenApply(Answer::index);
+                .call(target, kind, payload, RESPONSE_CODEC::decode, timeout)
+                .thenApply(Response::index);
     }
 
-    private static CompletableFuture<byte[]> answer(CompletableFuture<Long> result) {
-        return result.handle(Answer::of).thenApply(ANSWERS::encode);
+    private static CompletableFuture<byte[]> encodeResponse(CompletableFuture<Long> result) {
+        return result.handle(Response::of).thenApply(RESPONSE_CODEC::encode);
     }
 
-    private record Answer(int status, long value) {
-        static Answer of(@Nullable Long index, @Nullable Throwable error) {
+    private record Response(int status, long value) {
+        static Response of(@Nullable Long index, @Nullable Throwable error) {
             if (index != null) {
-                return new Answer(DONE, index);
+                return new Response(OK, index);
             }
-            boolean untouched = error != null && Leader.cause(error) instanceof NotLeaderException;
-            return new Answer(untouched ? NOT_LEADER : LOST, 0);
+            boolean hadNoEffect = error != null && LeaderEndpoint.unwrap(error) instanceof NotLeaderException;
+            return new Response(hadNoEffect ? NOT_LEADER : OUTCOME_UNKNOWN, 0);
         }
 
-        static void write(WireWriter out, Answer answer) {
-            out.tag(answer.status);
-            out.number(answer.value);
+        static void write(WireWriter out, Response response) {
+            out.writeByte(response.status);
+            out.writeLong(response.value);
         }
 
-        static Answer read(WireReader in) {
-            int status = in.tag();
-            if (status > LOST) {
+        static Response read(WireReader in) {
+            int status = in.readByte();
+            if (status > OUTCOME_UNKNOWN) {
                 throw in.malformed("unknown status " + status);
             }
-            return new Answer(status, in.natural());
+            return new Response(status, in.readNonNegativeLong());
         }
 
         long index() {
             return switch (status) {
-                case DONE -> value;
+                case OK -> value;
                 case NOT_LEADER -> throw new NotLeaderException();
                 default ->
                         throw new IllegalStateException(

@@ -1,7 +1,7 @@
 package dev.portolan.control.membership;
 
-import dev.portolan.control.raft.Member;
-import dev.portolan.control.raft.Status;
+import dev.portolan.control.raft.RaftMember;
+import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.ControlCluster.Node;
 import dev.portolan.model.control.ControlCluster.Progress;
 import dev.portolan.model.control.ControlCluster.Role;
@@ -17,31 +17,31 @@ import java.util.Optional;
 public final class ClusterViews {
     private ClusterViews() {}
 
-    public static View of(Status status) {
+    public static View of(RaftStatus status) {
         return new View(
                 status.self(),
-                status.members().all().stream().map(member -> node(status, member)).toList());
+                status.membership().all().stream().map(member -> node(status, member)).toList());
     }
 
-    private static Node node(Status status, Member member) {
+    private static Node node(RaftStatus status, RaftMember member) {
         Role role =
                 status.leader().filter(member.id()::equals).isPresent()
                         ? Role.LEADER
-                        : member.votes() ? Role.VOTER : Role.JOINING;
-        return new Node(member.peer(), role, progress(status, member.id()));
+                        : member.isVoter() ? Role.VOTER : Role.JOINING;
+        return new Node(member.address(), role, progress(status, member.id()));
     }
 
-    private static Optional<Progress> progress(Status status, NodeName id) {
-        if (status.role() != Status.Role.LEADER) {
+    private static Optional<Progress> progress(RaftStatus status, NodeName id) {
+        if (status.role() != RaftStatus.Role.LEADER) {
             return Optional.empty();
         }
         if (id.equals(status.self())) {
             return Optional.of(new Progress(0, Duration.ZERO));
         }
         return Optional.ofNullable(status.progress().get(id))
-                .map(known ->
+                .map(follower ->
                         new Progress(
-                                status.last().index() - known.match(),
-                                Duration.ofNanos(known.silentNanos())));
+                                status.lastLog().index() - follower.matchIndex(),
+                                Duration.ofNanos(follower.sinceContactNanos())));
     }
 }

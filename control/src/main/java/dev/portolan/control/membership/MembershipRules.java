@@ -1,8 +1,8 @@
 package dev.portolan.control.membership;
 
-import dev.portolan.control.raft.Member;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Status;
+import dev.portolan.control.raft.RaftMember;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.ControlCluster.Refused.Reason;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -14,77 +14,77 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The rules that decide whether a membership change or leadership transfer is safe. Pass the leader's {@link Status}, because only the leader tracks follower progress. A node counts as inactive after an election timeout without contact.
+ * The rules that decide whether a membership change or leadership transfer is safe. Pass the leader's {@link RaftStatus}, because only the leader tracks follower progress. A node counts as inactive after an election timeout without contact.
  */
 public final class MembershipRules {
     /**
  * Five nodes plus one replacement.
  */
-    private static final int MOST = 6;
+    private static final int MAX_NODES = 6;
 
     private MembershipRules() {}
 
     /**
  * Validates an addition and returns the membership with the node as a learner.
  */
-    public static Ruling<Members> add(Status status, NodeAddress added) {
-        Members members = status.members();
-        Optional<Member> namesake = members.find(added.node());
-        if (namesake.isPresent()) {
-            return Ruling.denied(
+    public static MembershipDecision<RaftMembership> add(RaftStatus status, NodeAddress added) {
+        RaftMembership membership = status.membership();
+        Optional<RaftMember> existing = membership.find(added.node());
+        if (existing.isPresent()) {
+            return MembershipDecision.denied(
                     Reason.EXISTS,
-                    added.node() + " already belongs to the cluster, at " + namesake.get().peer().hostAndPort() + "; to add it with an empty disk or a new address, remove it first");
+                    added.node() + " already belongs to the cluster, at " + existing.get().address().hostAndPort() + "; to add it with an empty disk or a new address, remove it first");
         }
-        for (Member member : members.all()) {
-            if (member.peer().hostAndPort().equals(added.hostAndPort())) {
-                return Ruling.denied(
+        for (RaftMember member : membership.all()) {
+            if (member.address().hostAndPort().equals(added.hostAndPort())) {
+                return MembershipDecision.denied(
                         Reason.EXISTS,
                         added.hostAndPort() + " is already the address of " + member.id());
             }
         }
-        if (members.all().size() >= MOST) {
-            return Ruling.denied(
+        if (membership.all().size() >= MAX_NODES) {
+            return MembershipDecision.denied(
                     Reason.UNSAFE,
-                    "the cluster already has the maximum of " + MOST + " nodes: remove one first");
+                    "the cluster already has the maximum of " + MAX_NODES + " nodes: remove one first");
         }
-        return againstUnreachable(members, added)
-                .map(why -> Ruling.<Members>denied(Reason.UNSAFE, why))
-                .orElseGet(() -> unlessBusy(status, members.with(Member.joining(added))));
+        return findUnreachableAddress(membership, added)
+                .map(message -> MembershipDecision.<RaftMembership>denied(Reason.UNSAFE, message))
+                .orElseGet(() -> allowUnlessChangePending(status, membership.with(RaftMember.learner(added))));
     }
 
     /**
  * Validates a removal and returns the remaining membership. With {@code force}, the remaining quorum may be lagging.
  */
-    public static Ruling<Members> remove(
-            Status status, NodeName id, boolean force, Duration silence) {
-        Members members = status.members();
-        Optional<Member> member = members.find(id);
+    public static MembershipDecision<RaftMembership> remove(
+            RaftStatus status, NodeName id, boolean force, Duration electionTimeout) {
+        RaftMembership membership = status.membership();
+        Optional<RaftMember> member = membership.find(id);
         if (member.isEmpty()) {
-            return unknown(members, id);
+            return unknownNode(membership, id);
         }
-        Members rest = members.without(id);
-        if (rest.voters().isEmpty()) {
-            return Ruling.denied(
+        RaftMembership remaining = membership.without(id);
+        if (remaining.voters().isEmpty()) {
+            return MembershipDecision.denied(
                     Reason.UNSAFE,
                     id
                             + " is the only node that votes, and has the only complete copy: add"
                             + " another, and wait until it votes");
         }
-        Health health = new Health(status, silence);
-        if (!Health.isMajority(rest, health::isHeard)) {
+        QuorumHealth health = new QuorumHealth(status, electionTimeout);
+        if (!QuorumHealth.hasQuorum(remaining, health::isActive)) {
             // --force does not override this: neither the change nor its reversal could ever be
             // committed.
-            return Ruling.denied(
+            return MembershipDecision.denied(
                     Reason.UNSAFE,
-                    "removing " + id + " would leave no quorum and block all writes: " + health.complaints(rest.voters()) + "; bring back or remove the unresponsive nodes first");
+                    "removing " + id + " would leave no quorum and block all writes: " + health.describeUnready(remaining.voters()) + "; bring back or remove the unresponsive nodes first");
         }
-        boolean isNeeded = member.get().votes() && health.isReady(member.get());
-        if (!force && isNeeded && !Health.isMajority(rest, health::isReady)) {
-            return Ruling.denied(
+        boolean isNeeded = member.get().isVoter() && health.isReady(member.get());
+        if (!force && isNeeded && !QuorumHealth.hasQuorum(remaining, health::isReady)) {
+            return MembershipDecision.denied(
                     Reason.UNSAFE,
-                    "removing " + id + " would block writes until the other nodes catch up: " + health.complaints(rest.voters()) + "; wait, or use --force");
+                    "removing " + id + " would block writes until the other nodes catch up: " + health.describeUnready(remaining.voters()) + "; wait, or use --force");
         }
-        return unlessBusy(status, rest);
+        return allowUnlessChangePending(status, remaining);
     }
 
     /**
@@ -92,83 +92,83 @@ public final class MembershipRules {
  * @param to the requested node, or empty for the most up-to-date voter
  * @return the target; if it is the current leader, no transfer is needed
  */
-    public static Ruling<NodeName> successor(
-            Status status, Optional<NodeName> to, Duration silence) {
-        Health health = new Health(status, silence);
-        Members members = status.members();
+    public static MembershipDecision<NodeName> chooseTransferee(
+            RaftStatus status, Optional<NodeName> to, Duration electionTimeout) {
+        QuorumHealth health = new QuorumHealth(status, electionTimeout);
+        RaftMembership membership = status.membership();
         if (to.isPresent()) {
             NodeName id = to.get();
-            return members.find(id)
-                    .map(member -> named(member, health))
-                    .orElseGet(() -> unknown(members, id));
+            return membership.find(id)
+                    .map(member -> checkTransferee(member, health))
+                    .orElseGet(() -> unknownNode(membership, id));
         }
-        List<Member> others =
-                members.voters().stream()
+        List<RaftMember> others =
+                membership.voters().stream()
                         .filter(member -> !member.id().equals(status.self()))
                         .toList();
         return others.stream()
                 .filter(health::isReady)
-                .min(Comparator.comparingLong(health::behind))
-                .<Ruling<NodeName>>map(best -> new Ruling.Granted<>(best.id()))
+                .min(Comparator.comparingLong(health::lag))
+                .<MembershipDecision<NodeName>>map(best -> new MembershipDecision.Allowed<>(best.id()))
                 .orElseGet(() ->
-                        Ruling.denied(
+                        MembershipDecision.denied(
                                 Reason.UNSAFE,
                                 others.isEmpty()
                                         ? status.self()
                                                 + " is the only node that votes: add another, and"
                                                 + " wait until it votes"
-                                        : "no other node can become leader: " + health.complaints(others)));
+                                        : "no other node can become leader: " + health.describeUnready(others)));
     }
 
     /**
  * Returns the updated membership if the only node of a cluster has a new configured address, or else empty. The change is safe because no peer uses the old address.
  */
-    public static Optional<Members> atOwnAddress(Status status, NodeAddress own) {
-        List<Member> all = status.members().all();
-        if (all.size() != 1 || !all.getFirst().id().equals(own.node())) {
+    public static Optional<RaftMembership> updateSingleNodeAddress(RaftStatus status, NodeAddress configured) {
+        List<RaftMember> all = status.membership().all();
+        if (all.size() != 1 || !all.getFirst().id().equals(configured.node())) {
             return Optional.empty();
         }
-        Member alone = all.getFirst();
-        return alone.peer().equals(own)
+        RaftMember onlyMember = all.getFirst();
+        return onlyMember.address().equals(configured)
                 ? Optional.empty()
-                : Optional.of(new Members(List.of(new Member(own, alone.votes(), alone.disk()))));
+                : Optional.of(new RaftMembership(List.of(new RaftMember(configured, onlyMember.isVoter(), onlyMember.diskId()))));
     }
 
-    private static Ruling<NodeName> named(Member member, Health health) {
-        if (!member.votes()) {
-            return Ruling.denied(
+    private static MembershipDecision<NodeName> checkTransferee(RaftMember member, QuorumHealth health) {
+        if (!member.isVoter()) {
+            return MembershipDecision.denied(
                     Reason.UNSAFE,
                     member.id()
                             + " does not vote yet: "
-                            + health.complaint(member)
+                            + health.describe(member)
                             + "; wait until it has caught up");
         }
         return health.isReady(member)
-                ? new Ruling.Granted<>(member.id())
-                : Ruling.denied(
+                ? new MembershipDecision.Allowed<>(member.id())
+                : MembershipDecision.denied(
                         Reason.UNSAFE,
-                        member.id() + " cannot become leader: " + health.complaint(member));
+                        member.id() + " cannot become leader: " + health.describe(member));
     }
 
     /**
  * Returns an error message if a wildcard or loopback address would keep the nodes from reaching each other.
  */
-    private static Optional<String> againstUnreachable(Members members, NodeAddress added) {
-        if (isAnyAddress(added.host())) {
+    private static Optional<String> findUnreachableAddress(RaftMembership membership, NodeAddress added) {
+        if (isWildcard(added.host())) {
             return Optional.of(
                     added.host() + " is a wildcard address: use an address that the other nodes can reach");
         }
-        return members.all().stream()
-                .map(Member::peer)
+        return membership.all().stream()
+                .map(RaftMember::address)
                 .filter(peer ->
-                        isAnyAddress(peer.host())
+                        isWildcard(peer.host())
                                 || (isLoopback(peer.host()) && !isLoopback(added.host())))
                 .findFirst()
                 .map(peer ->
                         peer.node() + " is at " + peer.host() + ", where " + added.node() + " cannot reach it: set its control.raft to a routable address and restart it");
     }
 
-    private static boolean isAnyAddress(String host) {
+    private static boolean isWildcard(String host) {
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
@@ -176,17 +176,17 @@ public final class MembershipRules {
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
-    private static Ruling<Members> unlessBusy(Status status, Members next) {
-        return status.since() <= status.committed()
-                ? new Ruling.Granted<>(next)
-                : Ruling.denied(
+    private static MembershipDecision<RaftMembership> allowUnlessChangePending(RaftStatus status, RaftMembership next) {
+        return status.membershipIndex() <= status.commitIndex()
+                ? new MembershipDecision.Allowed<>(next)
+                : MembershipDecision.denied(
                         Reason.BUSY,
                         "another membership change is in progress: try again in a moment");
     }
 
-    private static <T> Ruling<T> unknown(Members members, NodeName id) {
-        return Ruling.denied(
+    private static <T> MembershipDecision<T> unknownNode(RaftMembership membership, NodeName id) {
+        return MembershipDecision.denied(
                 Reason.UNKNOWN,
-                "there is no node " + id + "; the nodes are " + members.all().stream().map(member -> member.id().value()).collect(Collectors.joining(", ")));
+                "there is no node " + id + "; the nodes are " + membership.all().stream().map(member -> member.id().value()).collect(Collectors.joining(", ")));
     }
 }

@@ -7,12 +7,12 @@ import java.io.IOException;
 /**
  * The 16-byte header of a frame, big-endian: version, frame type, message kind and a reserved zero (1 byte each), payload length (4) and ID (8).
  * @param kind the {@link MessageKind} code, or 0 in a protocol error
- * @param length the payload length, at most {@link #LARGEST_PAYLOAD}
- * @param id the request ID, which the reply repeats; in a one-way message, the sender's received byte count for {@link Flow}
+ * @param length the payload length, at most {@link #MAX_PAYLOAD_BYTES}
+ * @param id the request ID, which the reply repeats; in a one-way message, the sender's received byte count for {@link PeerFlowControl}
  */
 record FrameHeader(FrameType type, int kind, int length, long id) {
     static final int BYTES = 16;
-    static final int LARGEST_PAYLOAD = 4 * 1024 * 1024;
+    static final int MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
     /**
  * The protocol version. Increment it for any change that an older node would misread.
@@ -30,28 +30,28 @@ record FrameHeader(FrameType type, int kind, int length, long id) {
 
     /**
  * Reads a header.
- * @throws MalformedException if it is invalid or has another protocol version
+ * @throws WireFormatException if it is invalid or has another protocol version
  */
     static FrameHeader read(DataInput in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
-            throw new MalformedException(
+            throw new WireFormatException(
                     "a frame of version " + version + "; this node speaks version " + VERSION);
         }
         int code = in.readUnsignedByte();
         FrameType type = FrameType.of(code);
         if (type == null) {
-            throw new MalformedException("a frame of unknown type " + code);
+            throw new WireFormatException("a frame of unknown type " + code);
         }
         int kind = in.readUnsignedByte();
-        int zero = in.readUnsignedByte();
-        if (zero != 0) {
-            throw new MalformedException("a frame with " + zero + " in the reserved byte; expected 0");
+        int reserved = in.readUnsignedByte();
+        if (reserved != 0) {
+            throw new WireFormatException("a frame with " + reserved + " in the reserved byte; expected 0");
         }
         int length = in.readInt();
-        if (length < 0 || length > LARGEST_PAYLOAD) {
-            throw new MalformedException(
-                    "a frame of " + Integer.toUnsignedString(length) + " bytes; the limit is " + LARGEST_PAYLOAD);
+        if (length < 0 || length > MAX_PAYLOAD_BYTES) {
+            throw new WireFormatException(
+                    "a frame of " + Integer.toUnsignedString(length) + " bytes; the limit is " + MAX_PAYLOAD_BYTES);
         }
         return new FrameHeader(type, kind, length, in.readLong());
     }

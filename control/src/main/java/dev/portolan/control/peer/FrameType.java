@@ -15,11 +15,11 @@ enum FrameType {
     /**
  * The sender received a malformed frame and is closing the connection. The payload holds the reason.
  */
-    REFUSAL(4),
+    PROTOCOL_ERROR(4),
     /**
  * A message that has no reply.
  */
-    NOTICE(5);
+    ONE_WAY(5);
 
     private final int code;
 
@@ -36,8 +36,8 @@ enum FrameType {
             case 1 -> REQUEST;
             case 2 -> REPLY;
             case 3 -> FAILURE;
-            case 4 -> REFUSAL;
-            case 5 -> NOTICE;
+            case 4 -> PROTOCOL_ERROR;
+            case 5 -> ONE_WAY;
             default -> null;
         };
     }

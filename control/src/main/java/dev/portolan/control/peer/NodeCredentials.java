@@ -34,9 +34,9 @@ public record NodeCredentials(
      */
     public static NodeCredentials parse(String chain, String key, String authorities) {
         return new NodeCredentials(
-                Pem.certificates("the certificate", chain),
-                Pem.privateKey("the key", key),
-                Pem.certificates("the CA certificate", authorities));
+                Pem.parseCertificates("the certificate", chain),
+                Pem.parsePrivateKey("the key", key),
+                Pem.parseCertificates("the CA certificate", authorities));
     }
 
     /**
@@ -44,20 +44,20 @@ public record NodeCredentials(
      *
      * @param key not encrypted
      */
-    public static CredentialSource files(Path chain, Path key, Path authorities) {
+    public static CredentialSource fromFiles(Path chain, Path key, Path authorities) {
         return () -> {
             try {
                 return new NodeCredentials(
-                        Pem.certificates(chain.toString(), Files.readString(chain)),
-                        Pem.privateKey(key.toString(), Files.readString(key)),
-                        Pem.certificates(authorities.toString(), Files.readString(authorities)));
+                        Pem.parseCertificates(chain.toString(), Files.readString(chain)),
+                        Pem.parsePrivateKey(key.toString(), Files.readString(key)),
+                        Pem.parseCertificates(authorities.toString(), Files.readString(authorities)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(e.getMessage(), e);
             }
         };
     }
 
-    X509Certificate own() {
+    X509Certificate leafCertificate() {
         return chain.getFirst();
     }
 
@@ -67,9 +67,9 @@ public record NodeCredentials(
     @Override
     public String toString() {
         return "NodeCredentials["
-                + own().getSubjectX500Principal()
+                + leafCertificate().getSubjectX500Principal()
                 + " until "
-                + own().getNotAfter().toInstant()
+                + leafCertificate().getNotAfter().toInstant()
                 + ", key hidden]";
     }
 }

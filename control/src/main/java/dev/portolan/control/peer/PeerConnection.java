@@ -17,11 +17,11 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSocket;
 
 /**
- * One connection to a peer, with a reader thread and a writer thread (see {@link Outgoing}). The first error closes it permanently and fails all pending calls. After a malformed frame, the reason is sent to the peer before closing.
+ * One connection to a peer, with a reader thread and a writer thread (see {@link PeerFrameSender}). The first error closes it permanently and fails all pending calls. After a malformed frame, the reason is sent to the peer before closing.
  */
 final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
-    private static final int BUFFER = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     /**
  * The time the peer gets to read a protocol error before the socket closes.
@@ -34,25 +34,25 @@ final class PeerConnection {
  * The two layers of an open connection.
  * @param socket the TCP socket. Closing it unblocks all I/O immediately, whereas closing the TLS socket first writes close_notify to a peer that may have stopped reading
  */
-    record Link(Socket socket, SSLSocket secured) {}
+    record Sockets(Socket socket, SSLSocket tlsSocket) {}
 
     /**
  * Establishes the connection. Runs on the writer thread.
  */
-    interface Opener {
-        Link open() throws IOException;
+    interface Connector {
+        Sockets open() throws IOException;
     }
 
     private final NodeName node;
-    private final String peer;
-    private final Routes routes;
-    private final Flow flow;
-    private final Outgoing outgoing;
+    private final String peerLabel;
+    private final PeerMessageHandlers handlers;
+    private final PeerFlowControl flow;
+    private final PeerFrameSender sender;
 
     /**
  * The byte count for flow control. Only the count of an inbound connection is reported.
  */
-    private final AtomicLong read;
+    private final AtomicLong receivedBytes;
 
     private final PendingCalls pending = new PendingCalls();
     // guarded by this
@@ -61,41 +61,41 @@ final class PeerConnection {
     /**
  * The reason why connecting failed. Written before {@link #closed}.
  */
-    private volatile String unopened = "the connection was closed before it was open";
+    private volatile String connectFailure = "the connection was closed before it was open";
 
     private volatile boolean closed;
     private volatile @Nullable Socket socket;
     private volatile @Nullable Thread writer;
 
     private PeerConnection(
-            NodeName node, Routes routes, Flow flow, Outgoing outgoing, AtomicLong read) {
+            NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow, PeerFrameSender sender, AtomicLong receivedBytes) {
         this.node = node;
-        this.peer = "node " + node;
-        this.routes = routes;
+        this.peerLabel = "node " + node;
+        this.handlers = handlers;
         this.flow = flow;
-        this.outgoing = outgoing;
-        this.read = read;
+        this.sender = sender;
+        this.receivedBytes = receivedBytes;
     }
 
     /**
  * Creates a connection that this node dials.
  */
-    static PeerConnection to(NodeName node, Routes routes, Flow flow) {
-        flow.opened();
-        return new PeerConnection(node, routes, flow, new Outgoing(flow), new AtomicLong());
+    static PeerConnection outbound(NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
+        flow.resetOutbound();
+        return new PeerConnection(node, handlers, flow, new PeerFrameSender(flow), new AtomicLong());
     }
 
     /**
  * Creates a connection that this node has accepted.
  */
-    static PeerConnection from(NodeName node, Routes routes, Flow flow) {
-        return new PeerConnection(node, routes, flow, new Outgoing(null), flow.accepted());
+    static PeerConnection inbound(NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
+        return new PeerConnection(node, handlers, flow, new PeerFrameSender(null), flow.resetInbound());
     }
 
-    synchronized void openOnce(Opener opener) {
+    synchronized void openOnce(Connector connector) {
         if (!opening) {
             opening = true;
-            Thread.ofPlatform().daemon().name("peer-writer").start(() -> run(opener));
+            Thread.ofPlatform().daemon().name("peer-writer").start(() -> run(connector));
         }
     }
 
@@ -111,19 +111,19 @@ final class PeerConnection {
     }
 
     <T> CompletableFuture<T> call(MessageKind kind, byte[] payload, Function<byte[], T> decoder) {
-        if (payload.length > kind.largestRequest()) {
+        if (payload.length > kind.maxRequestBytes()) {
             return CompletableFuture.failedFuture(
                     new PeerTransport.NotSentException(
-                            kind.name() + " request of " + payload.length + " bytes exceeds the limit of " + kind.largestRequest()));
+                            kind.name() + " request of " + payload.length + " bytes exceeds the limit of " + kind.maxRequestBytes()));
         }
-        PendingCalls.Call<T> call = pending.begin(kind, decoder);
-        if (!closed && !send(Frame.of(FrameType.REQUEST, kind.code(), call.id(), payload))) {
+        PendingCalls.Call<T> call = pending.register(kind, decoder);
+        if (!closed && !send(PeerFrame.of(FrameType.REQUEST, kind.code(), call.id(), payload))) {
             call.fail(
                     new PeerTransport.NotSentException(
-                            "more than " + Outgoing.QUEUE + " messages are queued for " + peer));
+                            "more than " + PeerFrameSender.QUEUE_CAPACITY + " messages are queued for " + peerLabel));
         }
         if (closed) {
-            call.fail(ended());
+            call.fail(closedException());
         }
         return call.reply();
     }
@@ -131,20 +131,20 @@ final class PeerConnection {
     /**
  * Sends a one-way message, or drops it if the queue is full.
  */
-    void tell(MessageKind kind, byte[] payload) {
-        if (!closed && !send(Frame.of(FrameType.NOTICE, kind.code(), flow.read(), payload))) {
-            LOG.debug("peer={} dropped={}", peer, kind.name());
+    void sendOneWay(MessageKind kind, byte[] payload) {
+        if (!closed && !send(PeerFrame.of(FrameType.ONE_WAY, kind.code(), flow.receivedBytes(), payload))) {
+            LOG.debug("peer={} dropped={}", peerLabel, kind.name());
         }
     }
 
     /**
  * Returns false if the queue is full. A write error closes the connection and loses the frame, but returns true.
  */
-    private boolean send(Frame frame) {
+    private boolean send(PeerFrame frame) {
         try {
-            return outgoing.send(frame);
+            return sender.send(frame);
         } catch (IOException e) {
-            LOG.debug("peer={} closed", peer, e);
+            LOG.debug("peer={} closed", peerLabel, e);
             close();
             return true;
         }
@@ -152,35 +152,35 @@ final class PeerConnection {
 
     void close() {
         closed = true;
-        Socket open = socket;
+        Socket current = socket;
         try {
-            if (open != null) {
-                open.close();
+            if (current != null) {
+                current.close();
             }
         } catch (IOException e) {
-            LOG.debug("peer={} closing", peer, e);
+            LOG.debug("peer={} closing", peerLabel, e);
         }
         Thread thread = writer;
         if (thread != null) {
             thread.interrupt();
         }
-        pending.failAll(ended());
+        pending.failAll(closedException());
     }
 
-    private void run(Opener opener) {
+    private void run(Connector connector) {
         writer = Thread.currentThread();
         try {
-            Link open = opener.open();
-            socket = open.socket();
+            Sockets sockets = connector.open();
+            socket = sockets.socket();
             if (!closed) {
-                Thread.ofPlatform().daemon().name("peer-reader").start(() -> read(open.secured()));
-                write(open.secured());
+                Thread.ofPlatform().daemon().name("peer-reader").start(() -> readLoop(sockets.tlsSocket()));
+                writeLoop(sockets.tlsSocket());
             }
         } catch (IOException e) {
             if (socket == null) {
-                unopened = String.valueOf(e.getMessage());
+                connectFailure = String.valueOf(e.getMessage());
             }
-            LOG.debug("peer={} closed", peer, e);
+            LOG.debug("peer={} closed", peerLabel, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -188,52 +188,52 @@ final class PeerConnection {
         }
     }
 
-    private void write(Socket open) throws IOException, InterruptedException {
-        outgoing.write(open.getOutputStream());
-        open.shutdownOutput();
+    private void writeLoop(Socket tlsSocket) throws IOException, InterruptedException {
+        sender.runWriter(tlsSocket.getOutputStream());
+        tlsSocket.shutdownOutput();
         Thread.sleep(LINGER_MILLIS);
     }
 
-    private void read(Socket open) {
+    private void readLoop(Socket tlsSocket) {
         try {
             DataInputStream in =
-                    new DataInputStream(new BufferedInputStream(open.getInputStream(), BUFFER));
+                    new DataInputStream(new BufferedInputStream(tlsSocket.getInputStream(), BUFFER_BYTES));
             while (!closed) {
                 try {
                     FrameHeader header = FrameHeader.read(in);
                     receive(header, in);
-                    read.addAndGet(Flow.weight(header));
-                } catch (MalformedException e) {
-                    refuse(e.getMessage());
+                    receivedBytes.addAndGet(PeerFlowControl.weight(header));
+                } catch (WireFormatException e) {
+                    sendProtocolError(e.getMessage());
                     // Drain the input. Closing with unread data resets the connection and could
                     // discard the error frame.
-                    open.setSoTimeout(LINGER_MILLIS);
+                    tlsSocket.setSoTimeout(LINGER_MILLIS);
                     in.skipNBytes(LINGER_BYTES);
                 }
             }
         } catch (IOException e) {
-            LOG.debug("peer={} closed", peer, e);
+            LOG.debug("peer={} closed", peerLabel, e);
         } catch (RuntimeException e) {
-            LOG.error("peer={} closed cause=\"a handler failed\"", peer, e);
+            LOG.error("peer={} closed cause=\"a handler failed\"", peerLabel, e);
         } finally {
             close();
         }
     }
 
-    private void refuse(@Nullable String what) {
-        LOG.warn("peer={} refused=\"{}\"", peer, what);
-        if (!outgoing.enqueue(Frame.because(FrameType.REFUSAL, 0, 0, String.valueOf(what)))) {
+    private void sendProtocolError(@Nullable String description) {
+        LOG.warn("peer={} refused=\"{}\"", peerLabel, description);
+        if (!sender.enqueue(PeerFrame.withReason(FrameType.PROTOCOL_ERROR, 0, 0, String.valueOf(description)))) {
             close();
         }
     }
 
     private void receive(FrameHeader header, DataInputStream in) throws IOException {
         switch (header.type()) {
-            case REQUEST -> answer(header, in);
-            case NOTICE -> {
-                flow.confirm(header.id());
-                Routes.Ear ear = routes.earFor(header);
-                ear.listener().accept(node, payload(in, header));
+            case REQUEST -> handleRequest(header, in);
+            case ONE_WAY -> {
+                flow.acknowledge(header.id());
+                PeerMessageHandlers.OneWayRoute route = handlers.oneWayRoute(header);
+                route.listener().accept(node, readPayload(in, header));
             }
             case REPLY -> {
                 PendingCalls.Call<?> call = pending.find(header.id());
@@ -243,52 +243,52 @@ final class PeerConnection {
                 }
                 MessageKind kind = call.kind();
                 if (header.kind() != kind.code()) {
-                    throw new MalformedException(
+                    throw new WireFormatException(
                             "received a reply of kind " + header.kind() + " to a request of kind " + kind.code());
                 }
-                Routes.bound(header, kind.name() + " reply", kind.largestReply());
-                call.answer(payload(in, header));
+                PeerMessageHandlers.checkSize(header, kind.name() + " reply", kind.maxReplyBytes());
+                call.complete(readPayload(in, header));
             }
             case FAILURE -> {
-                String reason = Frame.reason(in, header.length());
+                String reason = PeerFrame.readReason(in, header.length());
                 PendingCalls.Call<?> call = pending.find(header.id());
                 if (call != null) {
                     call.fail(
                             new IOException(
-                                    peer + " failed to handle the " + call.kind().name() + " request: " + reason));
+                                    peerLabel + " failed to handle the " + call.kind().name() + " request: " + reason));
                 }
             }
-            case REFUSAL -> {
-                String reason = Frame.reason(in, header.length());
-                LOG.warn("peer={} refusedUs=\"{}\"", peer, reason);
-                pending.failAll(new IOException(peer + " refused a frame from this node: " + reason));
+            case PROTOCOL_ERROR -> {
+                String reason = PeerFrame.readReason(in, header.length());
+                LOG.warn("peer={} refusedUs=\"{}\"", peerLabel, reason);
+                pending.failAll(new IOException(peerLabel + " refused a frame from this node: " + reason));
                 throw new IOException("refused: " + reason);
             }
         }
     }
 
-    private byte[] payload(DataInputStream in, FrameHeader header) throws IOException {
-        return Frame.payload(in, header.length(), () -> routes.arriving(node));
+    private byte[] readPayload(DataInputStream in, FrameHeader header) throws IOException {
+        return PeerFrame.readPayload(in, header.length(), () -> handlers.notifyPartialMessage(node));
     }
 
-    private void answer(FrameHeader request, DataInputStream in) throws IOException {
-        Routes.Route route = routes.of(request);
-        byte[] payload = payload(in, request);
+    private void handleRequest(FrameHeader request, DataInputStream in) throws IOException {
+        PeerMessageHandlers.RequestRoute route = handlers.requestRoute(request);
+        byte[] payload = readPayload(in, request);
         var _ =
                 route.handler()
                         .apply(node, payload)
                         .whenComplete((reply, error) -> {
                             if (error != null) {
-                                LOG.warn("peer={} request={}", peer, route.kind().name(), error);
+                                LOG.warn("peer={} request={}", peerLabel, route.kind().name(), error);
                             }
-                            Frame frame =
+                            PeerFrame frame =
                                     error == null
-                                            ? Frame.of(
+                                            ? PeerFrame.of(
                                                     FrameType.REPLY,
                                                     request.kind(),
                                                     request.id(),
                                                     reply)
-                                            : Frame.because(
+                                            : PeerFrame.withReason(
                                                     FrameType.FAILURE,
                                                     request.kind(),
                                                     request.id(),
@@ -296,7 +296,7 @@ final class PeerConnection {
                             if (!send(frame)) {
                                 LOG.warn(
                                         "peer={} closed cause=\"the peer is not reading its replies\"",
-                                        peer);
+                                        peerLabel);
                                 close();
                             }
                         });
@@ -305,9 +305,9 @@ final class PeerConnection {
     /**
  * Returns the error for calls that will get no reply.
  */
-    private Exception ended() {
+    private Exception closedException() {
         return socket == null
-                ? new PeerTransport.NotSentException(unopened)
-                : new IOException("the connection to " + peer + " was closed");
+                ? new PeerTransport.NotSentException(connectFailure)
+                : new IOException("the connection to " + peerLabel + " was closed");
     }
 }

@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
  * @param cluster the control cluster's name
  */
 public record PeerIdentity(String cluster, NodeName node) {
-    private static final int URI_NAME = 6;
-    private static final Pattern CLUSTER = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?");
-    private static final Pattern FORM = Pattern.compile("portolan://([^/]+)/([^/]+)");
+    private static final int SAN_TYPE_URI = 6;
+    private static final Pattern CLUSTER_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?");
+    private static final Pattern URI_PATTERN = Pattern.compile("portolan://([^/]+)/([^/]+)");
 
     public PeerIdentity {
-        if (!CLUSTER.matcher(cluster).matches()) {
+        if (!CLUSTER_NAME.matcher(cluster).matches()) {
             throw new IllegalArgumentException(
                     "\""
                             + cluster
@@ -41,16 +41,16 @@ public record PeerIdentity(String cluster, NodeName node) {
  * Returns the identity in a certificate, or empty if it has none or more than one.
  */
     static Optional<PeerIdentity> of(X509Certificate certificate) {
-        List<PeerIdentity> named =
+        List<PeerIdentity> identities =
                 alternativeNames(certificate).stream()
-                        .filter(name -> name.getFirst() instanceof Integer type && type == URI_NAME)
+                        .filter(name -> name.getFirst() instanceof Integer type && type == SAN_TYPE_URI)
                         .flatMap(name -> parse(String.valueOf(name.get(1))).stream())
                         .toList();
-        return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
+        return identities.size() == 1 ? Optional.of(identities.getFirst()) : Optional.empty();
     }
 
     private static Optional<PeerIdentity> parse(String uri) {
-        Matcher matcher = FORM.matcher(uri);
+        Matcher matcher = URI_PATTERN.matcher(uri);
         if (!matcher.matches()) {
             return Optional.empty();
         }

@@ -16,13 +16,13 @@ public final class PeerSettings {
 
     /**
  * Checks that peer names are unique and include this node, and that credentials are present if needed.
- * @param speaks true if the node has peers or is joining a cluster
+ * @param needsTransport true if the node has peers or is joining a cluster
  * @throws IllegalArgumentException if a check fails
  */
-    public static void check(
+    public static void validate(
             NodeName self,
             List<NodeAddress> peers,
-            boolean speaks,
+            boolean needsTransport,
             Optional<CredentialSource> credentials) {
         Set<NodeName> names = new HashSet<>();
         for (NodeAddress peer : peers) {
@@ -33,7 +33,7 @@ public final class PeerSettings {
         if (!names.contains(self)) {
             throw new IllegalArgumentException("node " + self + " is not among its peers " + names);
         }
-        if (speaks && credentials.isEmpty()) {
+        if (needsTransport && credentials.isEmpty()) {
             throw new IllegalArgumentException(
                     "control nodes use mutual TLS: configure a certificate for node " + self);
         }

@@ -18,7 +18,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Mutual TLS 1.3 (RFC 8446) between control nodes. This class verifies only the peer's certificate chain. The identity is checked afterwards in {@link Greeting}, so that a rejection can carry more detail than a TLS alert.
+ * Mutual TLS 1.3 (RFC 8446) between control nodes. This class verifies only the peer's certificate chain. The identity is checked afterwards in {@link PeerHandshake}, so that a rejection can carry more detail than a TLS alert.
  */
 final class PeerTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -38,22 +38,22 @@ final class PeerTls {
  * @throws IllegalStateException if peers would reject it
  * @throws IOException if it cannot be read
  */
-    void checkOwn() throws IOException {
+    void verifyOwnCertificate() throws IOException {
         NodeCredentials credentials = source.current();
-        Optional<PeerIdentity> named = PeerIdentity.of(credentials.own());
-        if (!named.equals(Optional.of(self))) {
+        Optional<PeerIdentity> identity = PeerIdentity.of(credentials.leafCertificate());
+        if (!identity.equals(Optional.of(self))) {
             throw new IllegalStateException(
-                    "the certificate of this node is for " + named.map(PeerIdentity::toString).orElse("no node") + "; it must have " + self + " as its only subject alternative name of that form");
+                    "the certificate of this node is for " + identity.map(PeerIdentity::toString).orElse("no node") + "; it must have " + self + " as its only subject alternative name of that form");
         }
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         try {
-            X509TrustManager trust = trust(credentials.authorities());
-            trust.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
-            trust.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+            X509TrustManager trustManager = trustManager(credentials.authorities());
+            trustManager.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+            trustManager.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
         } catch (CertificateException e) {
             throw new IllegalStateException(
                     "the other nodes would refuse the certificate of this node: "
-                            + TlsFailure.inWords(e, credentials),
+                            + TlsErrorMessages.describe(e, credentials),
                     e);
         } catch (GeneralSecurityException e) {
             throw new IOException("this JDK has no TLS 1.3", e);
@@ -64,45 +64,45 @@ final class PeerTls {
  * Runs the client handshake on a connected socket.
  * @throws IOException if it fails, with the cause and the remedy
  */
-    SSLSocket call(Socket socket, NodeAddress peer) throws IOException {
+    SSLSocket handshakeAsClient(Socket socket, NodeAddress peer) throws IOException {
         NodeCredentials credentials = source.current();
-        SSLSocket secured =
+        SSLSocket tlsSocket =
                 (SSLSocket)
                         context(credentials)
                                 .getSocketFactory()
                                 .createSocket(socket, peer.host(), peer.port(), true);
-        secured.setUseClientMode(true);
-        return shaken(secured, credentials);
+        tlsSocket.setUseClientMode(true);
+        return handshake(tlsSocket, credentials);
     }
 
     /**
  * Runs the server handshake. On failure the TCP socket stays open, so that the caller can drain it and the client receives the alert.
  */
-    SSLSocket answer(Socket socket) throws IOException {
+    SSLSocket handshakeAsServer(Socket socket) throws IOException {
         NodeCredentials credentials = source.current();
-        SSLSocket secured =
+        SSLSocket tlsSocket =
                 (SSLSocket)
                         context(credentials).getSocketFactory().createSocket(socket, null, false);
-        secured.setUseClientMode(false);
-        secured.setNeedClientAuth(true);
-        return shaken(secured, credentials);
+        tlsSocket.setUseClientMode(false);
+        tlsSocket.setNeedClientAuth(true);
+        return handshake(tlsSocket, credentials);
     }
 
     /**
  * Wraps a TLS error in an exception with an actionable message.
  */
-    IOException explained(SSLException error) throws IOException {
-        return new IOException(TlsFailure.inWords(error, source.current()), error);
+    IOException explain(SSLException error) throws IOException {
+        return new IOException(TlsErrorMessages.describe(error, source.current()), error);
     }
 
-    private static SSLSocket shaken(SSLSocket socket, NodeCredentials credentials)
+    private static SSLSocket handshake(SSLSocket socket, NodeCredentials credentials)
             throws IOException {
         socket.setEnabledProtocols(PROTOCOLS);
         try {
             socket.startHandshake();
             return socket;
         } catch (SSLException e) {
-            throw new IOException(TlsFailure.inWords(e, credentials), e);
+            throw new IOException(TlsErrorMessages.describe(e, credentials), e);
         }
     }
 
@@ -110,8 +110,8 @@ final class PeerTls {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             context.init(
-                    new OneKey[] {new OneKey(credentials)},
-                    new X509TrustManager[] {trust(credentials.authorities())},
+                    new SingleCertificateKeys[] {new SingleCertificateKeys(credentials)},
+                    new X509TrustManager[] {trustManager(credentials.authorities())},
                     null);
             return context;
         } catch (GeneralSecurityException e) {
@@ -119,15 +119,15 @@ final class PeerTls {
         }
     }
 
-    private static X509TrustManager trust(List<X509Certificate> authorities)
+    private static X509TrustManager trustManager(List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
-        KeyStore believed = KeyStore.getInstance("PKCS12");
-        believed.load(null, NO_PASSWORD);
+        KeyStore trustStore = KeyStore.getInstance("PKCS12");
+        trustStore.load(null, NO_PASSWORD);
         for (X509Certificate authority : authorities) {
-            believed.setCertificateEntry("authority-" + believed.size(), authority);
+            trustStore.setCertificateEntry("authority-" + trustStore.size(), authority);
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(believed);
+        factory.init(trustStore);
         return (X509TrustManager) factory.getTrustManagers()[0];
     }
 }

@@ -38,52 +38,52 @@ import javax.net.ssl.SSLSocket;
  */
 public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
-    private static final Duration GREETING = Duration.ofSeconds(5);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
 
     /**
  * The time for which a rejected client's input is drained before closing.
  */
-    private static final Duration HEARING_OUT = Duration.ofMillis(500);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
 
     /**
  * The limit on unauthenticated inbound connections. Further ones are closed immediately.
  */
-    private static final int STRANGERS = 64;
+    private static final int MAX_PENDING_HANDSHAKES = 64;
 
     /**
  * An immutable map, replaced on each update.
  */
     private volatile Map<NodeName, NodeAddress> peers;
 
-    private final Routes routes = new Routes();
+    private final PeerMessageHandlers handlers = new PeerMessageHandlers();
     private final Map<NodeName, PeerConnection> outgoing = new ConcurrentHashMap<>();
     private final Set<PeerConnection> incoming = ConcurrentHashMap.newKeySet();
-    private final Map<NodeName, Flow> flows = new ConcurrentHashMap<>();
+    private final Map<NodeName, PeerFlowControl> flows = new ConcurrentHashMap<>();
 
-    private final PendingHandshakes strangers =
+    private final PendingHandshakes handshakePermits =
             new PendingHandshakes(
-                    STRANGERS,
+                    MAX_PENDING_HANDSHAKES,
                     CompletableFuture.delayedExecutor(
                             HANDSHAKE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS));
-    private final @Nullable Listening listening;
+    private final @Nullable Endpoint endpoint;
     private volatile boolean closed;
 
     /**
  * The listening socket and TLS setup. A standalone node has none.
  */
-    private record Listening(ServerSocket listener, PeerTls tls, Acquaintance acquaintance) {}
+    private record Endpoint(ServerSocket listener, PeerTls tls, PeerVerifier verifier) {}
 
-    private PeerTransport(Map<NodeName, NodeAddress> peers, @Nullable Listening listening) {
+    private PeerTransport(Map<NodeName, NodeAddress> peers, @Nullable Endpoint endpoint) {
         this.peers = Map.copyOf(peers);
-        this.listening = listening;
+        this.endpoint = endpoint;
     }
 
     /**
  * Returns a transport for a single node. It opens no port, and every call fails.
  */
-    public static PeerTransport alone() {
+    public static PeerTransport standalone() {
         return new PeerTransport(Map.of(), null);
     }
 
@@ -93,34 +93,34 @@ public final class PeerTransport implements AutoCloseable {
  * @throws IllegalStateException if peers would reject this node's certificate
  * @throws IOException if the port is in use or the certificate cannot be read
  */
-    public static PeerTransport among(
+    public static PeerTransport withStaticPeers(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
-        return listening(peers, self, credentials, new Acquaintance(self, peers.keySet()));
+        return create(peers, self, credentials, new PeerVerifier(self, peers.keySet()));
     }
 
     /**
- * Like {@link #among}, but accepts any node with a certificate for this cluster. The handlers must decide whether the sender is a current member. Use {@link #meet} to change the addresses to dial.
+ * Like {@link #withStaticPeers}, but accepts any node with a certificate for this cluster. The handlers must decide whether the sender is a current member. Use {@link #updatePeers} to change the addresses to dial.
  */
-    public static PeerTransport within(
+    public static PeerTransport withDynamicPeers(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
-        return listening(peers, self, credentials, new Acquaintance(self));
+        return create(peers, self, credentials, new PeerVerifier(self));
     }
 
-    private static PeerTransport listening(
+    private static PeerTransport create(
             Map<NodeName, NodeAddress> peers,
             PeerIdentity self,
             CredentialSource credentials,
-            Acquaintance acquaintance)
+            PeerVerifier verifier)
             throws IOException {
-        NodeAddress own = peers.get(self.node());
-        if (own == null) {
+        NodeAddress ownAddress = peers.get(self.node());
+        if (ownAddress == null) {
             throw new IllegalArgumentException("node " + self.node() + " is not among its peers");
         }
         PeerTls tls = new PeerTls(self, credentials);
-        tls.checkOwn();
-        return new PeerTransport(peers, new Listening(listen(own), tls, acquaintance));
+        tls.verifyOwnCertificate();
+        return new PeerTransport(peers, new Endpoint(listen(ownAddress), tls, verifier));
     }
 
     /**
@@ -133,14 +133,14 @@ public final class PeerTransport implements AutoCloseable {
     /**
  * Replaces the peer addresses, and closes outbound connections to nodes that moved or were removed.
  */
-    public void meet(Collection<NodeAddress> nodes) {
-        Map<NodeName, NodeAddress> before = peers;
-        Map<NodeName, NodeAddress> now =
+    public void updatePeers(Collection<NodeAddress> nodes) {
+        Map<NodeName, NodeAddress> previous = peers;
+        Map<NodeName, NodeAddress> updated =
                 nodes.stream()
                         .collect(Collectors.toUnmodifiableMap(NodeAddress::node, peer -> peer));
-        peers = now;
+        peers = updated;
         outgoing.forEach((id, connection) -> {
-            if (!Objects.equals(before.get(id), now.get(id))) {
+            if (!Objects.equals(previous.get(id), updated.get(id))) {
                 connection.close();
             }
         });
@@ -161,10 +161,10 @@ public final class PeerTransport implements AutoCloseable {
 
     /**
  * Registers the handler for one kind of request.
- * @param handler runs on the connection's reader thread, so it must return its future quickly. It throws {@link MalformedException} for an invalid request, which closes the connection
+ * @param handler runs on the connection's reader thread, so it must return its future quickly. It throws {@link WireFormatException} for an invalid request, which closes the connection
  */
     public void handle(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
-        routes.add(kind, (caller, request) -> handler.apply(request));
+        handlers.addRequestHandler(kind, (caller, request) -> handler.apply(request));
     }
 
     /**
@@ -172,39 +172,39 @@ public final class PeerTransport implements AutoCloseable {
  */
     public void handle(
             MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
-        routes.add(kind, handler);
+        handlers.addRequestHandler(kind, handler);
     }
 
     /**
  * Registers the listener for one kind of one-way message.
- * @param listener runs on the connection's reader thread and must not block. It throws {@link MalformedException} for an invalid message, which closes the connection
+ * @param listener runs on the connection's reader thread and must not block. It throws {@link WireFormatException} for an invalid message, which closes the connection
  */
-    public void hear(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {
-        routes.listen(kind, listener);
+    public void handleOneWay(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {
+        handlers.addOneWayListener(kind, listener);
     }
 
     /**
  * Sets a listener that is called about every 50 ms while a large message is arriving.
  * @param listener runs on the connection's reader thread and must not block
  */
-    public void whileArriving(Consumer<NodeName> listener) {
-        routes.whileArriving(listener);
+    public void onPartialMessage(Consumer<NodeName> listener) {
+        handlers.setPartialMessageListener(listener);
     }
 
     /**
  * Sends a message without blocking or expecting a reply. Messages may be lost, but stay in order within a connection.
  */
-    public void tell(NodeName peer, MessageKind kind, byte[] payload) {
+    public void sendOneWay(NodeName peer, MessageKind kind, byte[] payload) {
         NodeAddress address = peers.get(peer);
-        Listening here = listening;
-        if (address != null && here != null) {
-            connection(address, here).tell(kind, payload);
+        Endpoint local = endpoint;
+        if (address != null && local != null) {
+            connection(address, local).sendOneWay(kind, payload);
         } else {
             // The peer's address is unknown, so use the connection that it opened, if any.
             incoming.stream()
                     .filter(connection -> connection.node().equals(peer) && !connection.isClosed())
                     .findFirst()
-                    .ifPresent(connection -> connection.tell(kind, payload));
+                    .ifPresent(connection -> connection.sendOneWay(kind, payload));
         }
     }
 
@@ -212,15 +212,15 @@ public final class PeerTransport implements AutoCloseable {
  * Starts accepting connections. Register all handlers first.
  */
     public void start() {
-        Listening here = listening;
-        if (here != null) {
-            Thread.ofVirtual().name("peers-accept").start(() -> accept(here));
+        Endpoint local = endpoint;
+        if (local != null) {
+            Thread.ofVirtual().name("peers-accept").start(() -> acceptLoop(local));
         }
     }
 
     /**
  * Sends a request.
- * @param decoder decodes the reply. It throws {@link MalformedException} for an invalid one, which closes the connection
+ * @param decoder decodes the reply. It throws {@link WireFormatException} for an invalid one, which closes the connection
  * @return the reply; fails with {@link NotSentException} if the peer definitely did not receive the request
  */
     public <T> CompletableFuture<T> call(
@@ -230,11 +230,11 @@ public final class PeerTransport implements AutoCloseable {
             Function<byte[], T> decoder,
             Duration timeout) {
         NodeAddress address = peers.get(peer);
-        Listening here = listening;
-        if (address == null || here == null) {
+        Endpoint local = endpoint;
+        if (address == null || local == null) {
             return CompletableFuture.failedFuture(new NotSentException("there is no node " + peer));
         }
-        return connection(address, here)
+        return connection(address, local)
                 .call(kind, payload, decoder)
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -242,10 +242,10 @@ public final class PeerTransport implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Listening here = listening;
+        Endpoint local = endpoint;
         try {
-            if (here != null) {
-                here.listener().close();
+            if (local != null) {
+                local.listener().close();
             }
         } catch (IOException e) {
             LOG.warn("peers=closing cause=\"cannot close the listener\"", e);
@@ -254,40 +254,40 @@ public final class PeerTransport implements AutoCloseable {
         incoming.forEach(PeerConnection::close);
     }
 
-    private PeerConnection connection(NodeAddress peer, Listening here) {
+    private PeerConnection connection(NodeAddress peer, Endpoint local) {
         PeerConnection connection =
                 outgoing.compute(
                         peer.node(),
                         (id, old) ->
                                 old == null || old.isClosed()
-                                        ? PeerConnection.to(id, routes, flow(id))
+                                        ? PeerConnection.outbound(id, handlers, flow(id))
                                         : old);
-        connection.openOnce(() -> connect(peer, here));
+        connection.openOnce(() -> connect(peer, local));
         if (closed) {
             connection.close();
         }
         return connection;
     }
 
-    private Flow flow(NodeName node) {
-        return flows.computeIfAbsent(node, id -> new Flow());
+    private PeerFlowControl flow(NodeName node) {
+        return flows.computeIfAbsent(node, id -> new PeerFlowControl());
     }
 
-    private static PeerConnection.Link connect(NodeAddress peer, Listening here)
+    private static PeerConnection.Sockets connect(NodeAddress peer, Endpoint local)
             throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.connect(
-                    new InetSocketAddress(peer.host(), peer.port()), (int) GREETING.toMillis());
-            socket.setSoTimeout((int) GREETING.toMillis());
-            SSLSocket secured = here.tls().call(socket, peer);
-            String objection =
-                    here.acquaintance()
-                            .againstAnswerer(Acquaintance.identity(secured), peer.node());
-            greet(here, () -> Greeting.call(secured, objection));
+                    new InetSocketAddress(peer.host(), peer.port()), (int) HANDSHAKE_TIMEOUT.toMillis());
+            socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
+            SSLSocket tlsSocket = local.tls().handshakeAsClient(socket, peer);
+            String rejection =
+                    local.verifier()
+                            .verifyServer(PeerVerifier.identity(tlsSocket), peer.node());
+            runHandshake(local, () -> PeerHandshake.asClient(tlsSocket, rejection));
             socket.setSoTimeout(0);
-            return new PeerConnection.Link(socket, secured);
+            return new PeerConnection.Sockets(socket, tlsSocket);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw new IOException(
@@ -303,12 +303,12 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private void accept(Listening here) {
+    private void acceptLoop(Endpoint local) {
         while (!closed) {
             try {
-                Socket socket = here.listener().accept();
-                if (strangers.tryAcquire(socket, socket.getInetAddress())) {
-                    Thread.ofVirtual().name("peers-greet").start(() -> welcome(socket, here));
+                Socket socket = local.listener().accept();
+                if (handshakePermits.tryAcquire(socket, socket.getInetAddress())) {
+                    Thread.ofVirtual().name("peers-greet").start(() -> authenticate(socket, local));
                 } else {
                     socket.close();
                 }
@@ -321,21 +321,21 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private void welcome(Socket socket, Listening here) {
+    private void authenticate(Socket socket, Endpoint local) {
         String address = String.valueOf(socket.getRemoteSocketAddress());
         try {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) GREETING.toMillis());
-            SSLSocket secured = here.tls().answer(socket);
-            Optional<PeerIdentity> caller = Acquaintance.identity(secured);
-            String objection = here.acquaintance().againstCaller(caller);
-            greet(here, () -> Greeting.answer(secured, objection));
+            socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
+            SSLSocket tlsSocket = local.tls().handshakeAsServer(socket);
+            Optional<PeerIdentity> caller = PeerVerifier.identity(tlsSocket);
+            String rejection = local.verifier().verifyClient(caller);
+            runHandshake(local, () -> PeerHandshake.asServer(tlsSocket, rejection));
             socket.setSoTimeout(0);
             NodeName node = caller.orElseThrow().node();
-            PeerConnection connection = PeerConnection.from(node, routes, flow(node));
+            PeerConnection connection = PeerConnection.inbound(node, handlers, flow(node));
             incoming.removeIf(PeerConnection::isClosed);
             incoming.add(connection);
-            connection.openOnce(() -> new PeerConnection.Link(socket, secured));
+            connection.openOnce(() -> new PeerConnection.Sockets(socket, tlsSocket));
             if (closed) {
                 connection.close();
             }
@@ -343,37 +343,37 @@ public final class PeerTransport implements AutoCloseable {
             if (!closed) {
                 LOG.warn("peers=refused address={} cause=\"{}\"", address, e.getMessage());
             }
-            turnAway(socket);
+            drainAndClose(socket);
         } finally {
-            strangers.release(socket);
+            handshakePermits.release(socket);
         }
     }
 
-    private interface Greeted {
+    private interface Handshake {
         void exchange() throws IOException;
     }
 
-    private static void greet(Listening here, Greeted greeting) throws IOException {
+    private static void runHandshake(Endpoint local, Handshake handshake) throws IOException {
         try {
-            greeting.exchange();
+            handshake.exchange();
         } catch (SSLException e) {
-            throw here.tls().explained(e);
+            throw local.tls().explain(e);
         }
     }
 
     /**
  * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset, which could discard the rejection message.
  */
-    private static void turnAway(Socket socket) {
+    private static void drainAndClose(Socket socket) {
         try (socket) {
             if (socket.isClosed()) {
                 return;
             }
             socket.shutdownOutput();
-            socket.setSoTimeout((int) HEARING_OUT.toMillis());
-            long end = System.nanoTime() + HEARING_OUT.toNanos();
-            byte[] unheard = new byte[FrameHeader.BYTES];
-            while (System.nanoTime() < end && socket.getInputStream().read(unheard) >= 0) {
+            socket.setSoTimeout((int) DRAIN_TIMEOUT.toMillis());
+            long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+            byte[] discarded = new byte[FrameHeader.BYTES];
+            while (System.nanoTime() < deadline && socket.getInputStream().read(discarded) >= 0) {
                 LOG.trace("peers=unheard");
             }
         } catch (IOException e) {

@@ -23,12 +23,12 @@ final class PendingCalls {
             long id, MessageKind kind, Function<byte[], T> decoder, CompletableFuture<T> reply) {
         /**
  * Decodes the reply and completes the call.
- * @throws MalformedException if the reply is invalid, which also fails the call
+ * @throws WireFormatException if the reply is invalid, which also fails the call
  */
-        void answer(byte[] payload) {
+        void complete(byte[] payload) {
             try {
                 reply.complete(decoder.apply(payload));
-            } catch (MalformedException e) {
+            } catch (WireFormatException e) {
                 reply.completeExceptionally(e);
                 throw e;
             }
@@ -42,7 +42,7 @@ final class PendingCalls {
     /**
  * Registers a new call. It is removed when its future completes, normally or not.
  */
-    <T> Call<T> begin(MessageKind kind, Function<byte[], T> decoder) {
+    <T> Call<T> register(MessageKind kind, Function<byte[], T> decoder) {
         Call<T> call = new Call<>(ids.incrementAndGet(), kind, decoder, new CompletableFuture<>());
         calls.put(call.id(), call);
         var _ = call.reply().whenComplete((reply, error) -> calls.remove(call.id()));

@@ -8,7 +8,7 @@ import java.util.function.Function;
  * The binary encoding of one type, for peer messages and files.
  * @param name the type's name in error messages
  * @param writer encodes a value
- * @param reader decodes a value, and throws {@link MalformedException}, {@link IllegalArgumentException} or {@link DateTimeException} for invalid input
+ * @param reader decodes a value, and throws {@link WireFormatException}, {@link IllegalArgumentException} or {@link DateTimeException} for invalid input
  */
 public record WireCodec<T>(
         String name, BiConsumer<WireWriter, T> writer, Function<WireReader, T> reader) {
@@ -20,16 +20,16 @@ public record WireCodec<T>(
 
     /**
  * Decodes a value.
- * @throws MalformedException unless the bytes hold exactly one valid value
+ * @throws WireFormatException unless the bytes hold exactly one valid value
  */
     public T decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         try {
             T value = reader.apply(in);
-            in.end();
+            in.expectEnd();
             return value;
-        } catch (MalformedException | IllegalArgumentException | DateTimeException e) {
-            throw new MalformedException("no " + name + ": " + e.getMessage(), e);
+        } catch (WireFormatException | IllegalArgumentException | DateTimeException e) {
+            throw new WireFormatException("no " + name + ": " + e.getMessage(), e);
         }
     }
 }

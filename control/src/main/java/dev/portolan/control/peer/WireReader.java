@@ -5,10 +5,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A decoder for the output of {@link WireWriter} that is safe on untrusted input. It throws only {@link MalformedException}, and its allocations are bounded by the message size.
+ * A decoder for the output of {@link WireWriter} that is safe on untrusted input. It throws only {@link WireFormatException}, and its allocations are bounded by the message size.
  */
 public final class WireReader {
-    public static final int LONGEST_TEXT = 1_024;
+    public static final int MAX_STRING_BYTES = 1_024;
 
     private final ByteBuffer in;
 
@@ -19,13 +19,13 @@ public final class WireReader {
     /**
  * Reads an unsigned byte.
  */
-    public int tag() {
-        need(1);
+    public int readByte() {
+        require(1);
         return in.get() & 0xff;
     }
 
-    public boolean flag() {
-        int tag = tag();
+    public boolean readBoolean() {
+        int tag = readByte();
         if (tag > 1) {
             throw malformed("invalid boolean " + tag);
         }
@@ -35,26 +35,26 @@ public final class WireReader {
     /**
  * Reads a one-byte ordinal and returns that element of {@code choices}.
  */
-    public <T> T choice(T[] choices) {
-        int place = tag();
-        if (place >= choices.length) {
-            throw malformed("ordinal " + place + " is out of range for " + choices.length + " values");
+    public <T> T readEnum(T[] choices) {
+        int ordinal = readByte();
+        if (ordinal >= choices.length) {
+            throw malformed("ordinal " + ordinal + " is out of range for " + choices.length + " values");
         }
-        return choices[place];
+        return choices[ordinal];
     }
 
-    public int integer() {
-        need(Integer.BYTES);
+    public int readInt() {
+        require(Integer.BYTES);
         return in.getInt();
     }
 
-    public long number() {
-        need(Long.BYTES);
+    public long readLong() {
+        require(Long.BYTES);
         return in.getLong();
     }
 
-    public long natural() {
-        long number = number();
+    public long readNonNegativeLong() {
+        long number = readLong();
         if (number < 0) {
             throw malformed(number + " is negative");
         }
@@ -64,40 +64,40 @@ public final class WireReader {
     /**
  * Reads an element count and checks that the remaining input can hold that many elements.
  */
-    public int count(int size) {
-        int count = integer();
-        if (count < 0 || count > in.remaining() / size) {
+    public int readCount(int minElementBytes) {
+        int count = readInt();
+        if (count < 0 || count > in.remaining() / minElementBytes) {
             throw malformed("element count " + Integer.toUnsignedString(count) + " exceeds the remaining input");
         }
         return count;
     }
 
-    public byte[] bytes() {
-        byte[] content = new byte[count(1)];
+    public byte[] readBytes() {
+        byte[] content = new byte[readCount(1)];
         in.get(content);
         return content;
     }
 
-    public String text() {
-        need(Short.BYTES);
+    public String readString() {
+        require(Short.BYTES);
         int length = in.getShort() & 0xffff;
-        if (length > LONGEST_TEXT) {
+        if (length > MAX_STRING_BYTES) {
             throw malformed("string of " + length + " bytes is too long");
         }
-        need(length);
+        require(length);
         ByteBuffer content = in.slice(in.position(), length);
         in.position(in.position() + length);
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(content).toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedException("at byte " + in.position() + ": string is not valid UTF-8", e);
+            throw new WireFormatException("at byte " + in.position() + ": string is not valid UTF-8", e);
         }
     }
 
     /**
- * Throws {@link MalformedException} if unread bytes remain.
+ * Throws {@link WireFormatException} if unread bytes remain.
  */
-    public void end() {
+    public void expectEnd() {
         if (in.hasRemaining()) {
             throw malformed(in.remaining() + " trailing bytes");
         }
@@ -106,11 +106,11 @@ public final class WireReader {
     /**
  * Returns an exception that includes the current offset.
  */
-    public MalformedException malformed(String what) {
-        return new MalformedException("at byte " + in.position() + ": " + what);
+    public WireFormatException malformed(String description) {
+        return new WireFormatException("at byte " + in.position() + ": " + description);
     }
 
-    private void need(int bytes) {
+    private void require(int bytes) {
         if (in.remaining() < bytes) {
             throw malformed("unexpected end of input");
         }

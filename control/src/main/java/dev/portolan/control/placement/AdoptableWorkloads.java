@@ -2,7 +2,7 @@ package dev.portolan.control.placement;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -29,33 +29,33 @@ import java.util.TreeMap;
 final class AdoptableWorkloads {
     private static final String STATUS_FIELD = "adoptable";
 
-    private final Map<ClusterName, Map<String, Integer>> byMember = new TreeMap<>();
-    private final Set<ClusterName> awaited = new HashSet<>();
+    private final Map<ClusterName, Map<String, Integer>> replicasByMember = new TreeMap<>();
+    private final Set<ClusterName> awaitedMembers = new HashSet<>();
 
     /** Returns true if a MemberCluster's change ends the wait for it, or reveals more workloads. */
     static boolean affectsDecisions(WatchEvent event) {
         Document after = event.object().content();
         Document before = event.previous().map(StoredObject::content).orElseGet(Document::empty);
-        return (isAwaited(before) && !isAwaited(after))
+        return (isAwaitingReport(before) && !isAwaitingReport(after))
                 || after.at("status", STATUS_FIELD).size()
                         > before.at("status", STATUS_FIELD).size();
     }
 
     void put(MemberCluster member, Document object) {
-        member.status().adoptable().ifPresent(found -> byMember.put(member.name(), found));
-        if (isAwaited(object)) {
-            awaited.add(member.name());
+        member.status().adoptable().ifPresent(adoptable -> replicasByMember.put(member.name(), adoptable));
+        if (isAwaitingReport(object)) {
+            awaitedMembers.add(member.name());
         }
     }
 
     void remove(String member) {
-        byMember.keySet().removeIf(name -> name.value().equals(member));
-        awaited.removeIf(name -> name.value().equals(member));
+        replicasByMember.keySet().removeIf(name -> name.value().equals(member));
+        awaitedMembers.removeIf(name -> name.value().equals(member));
     }
 
     void clear() {
-        byMember.clear();
-        awaited.clear();
+        replicasByMember.clear();
+        awaitedMembers.clear();
     }
 
     /**
@@ -63,7 +63,7 @@ final class AdoptableWorkloads {
      * unusable.
      */
     boolean isIncomplete() {
-        return !awaited.isEmpty();
+        return !awaitedMembers.isEmpty();
     }
 
     /**
@@ -75,10 +75,10 @@ final class AdoptableWorkloads {
         if (copies.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Placement> decided = stored.map(object -> Placement.read(object.content()));
+        Optional<Placement> existing = stored.map(object -> Placement.read(object.content()));
         Map<ClusterName, Placement.ClusterStatus> reports = new TreeMap<>();
-        decided.ifPresent(placement ->
-                placement.status().clusters().forEach(seen -> reports.put(seen.cluster(), seen)));
+        existing.ifPresent(placement ->
+                placement.status().clusters().forEach(report -> reports.put(report.cluster(), report)));
         for (ClusterReplicas copy : copies) {
             reports.put(
                     copy.cluster(),
@@ -89,14 +89,14 @@ final class AdoptableWorkloads {
                             workload.request().times(copy.replicas()),
                             ""));
         }
-        boolean stands = decided.filter(placement -> stands(placement, copies)).isPresent();
+        boolean keepExisting = existing.filter(placement -> keepsDecision(placement, copies)).isPresent();
         WorkloadRef ref = workload.ref();
         ObjectNode root =
-                stored.filter(_ -> stands)
+                stored.filter(_ -> keepExisting)
                         .map(StoredObject::content)
                         .orElseGet(Document::empty)
                         .mutableCopy();
-        if (!stands) {
+        if (!keepExisting) {
             root.putObject("metadata")
                     .put("namespace", ref.namespace().name())
                     .put("name", ref.placementName());
@@ -108,14 +108,14 @@ final class AdoptableWorkloads {
             spec.set("clusters", Json.array(copies));
         }
         root.withObject("/status").set("clusters", Json.array(List.copyOf(reports.values())));
-        return Optional.of(Placement.read(Document.owning(root)));
+        return Optional.of(Placement.read(Document.wrap(root)));
     }
 
     private List<ClusterReplicas> copiesOf(Workload workload) {
         WorkloadRef ref = workload.ref();
         List<ClusterReplicas> copies = new ArrayList<>();
-        byMember.forEach((member, workloads) -> {
-            Integer replicas = workloads.get(Adoption.id(ref.namespace(), ref.kind(), ref.name()));
+        replicasByMember.forEach((member, workloads) -> {
+            Integer replicas = workloads.get(WorkloadAdoption.id(ref.namespace(), ref.kind(), ref.name()));
             if (replicas != null) {
                 copies.add(
                         new ClusterReplicas(
@@ -129,15 +129,15 @@ final class AdoptableWorkloads {
     /**
  * Returns true if the stored decision has been applied in some cluster, or covers every adoptable copy.
  */
-    private static boolean stands(Placement placement, List<ClusterReplicas> copies) {
+    private static boolean keepsDecision(Placement placement, List<ClusterReplicas> copies) {
         List<ClusterName> chosen =
                 placement.spec().clusters().stream().map(ClusterReplicas::cluster).toList();
-        return placement.status().clusters().stream().anyMatch(seen -> seen.applied().isPresent())
+        return placement.status().clusters().stream().anyMatch(report -> report.applied().isPresent())
                 || copies.stream().allMatch(copy -> chosen.contains(copy.cluster()));
     }
 
-    private static boolean isAwaited(Document member) {
-        return Adoption.isAllowedBy(member)
+    private static boolean isAwaitingReport(Document member) {
+        return WorkloadAdoption.isAllowedBy(member)
                 && !member.has("status", STATUS_FIELD)
                 && member.items("status", "conditions").stream()
                         .noneMatch(condition ->

@@ -3,7 +3,7 @@ package dev.portolan.control.placement;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
-import dev.portolan.model.workload.Reservation;
+import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,40 +16,40 @@ import java.util.TreeMap;
  * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations, and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
  */
 final class ExpiringObjects {
-    private final Map<ResourceKey, Instant> until = new TreeMap<>();
+    private final Map<ResourceKey, Instant> expiryTimes = new TreeMap<>();
 
     void clear() {
-        until.clear();
+        expiryTimes.clear();
     }
 
-    void note(StoredObject object) {
-        Reservation.until(object.content())
+    void track(StoredObject object) {
+        ReservationAnnotation.expiry(object.content())
                 .or(() ->
                         JobOutcome.expiry(object)
                                 .filter(_ ->
                                         object.content().at("metadata", "finalizers").isEmpty()))
                 .ifPresentOrElse(
-                        end -> until.put(object.key(), end), () -> until.remove(object.key()));
+                        expiry -> expiryTimes.put(object.key(), expiry), () -> expiryTimes.remove(object.key()));
     }
 
     /**
  * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
  */
-    List<Effect> due(Mirror mirror, Instant now) {
-        List<Effect> removals = new ArrayList<>();
-        until.replaceAll((key, end) -> {
-            if (end.isAfter(now)) {
-                return end;
+    List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
+        List<SchedulingEffect> deletions = new ArrayList<>();
+        expiryTimes.replaceAll((key, expiry) -> {
+            if (expiry.isAfter(now)) {
+                return expiry;
             }
-            mirror.get(key)
-                    .ifPresent(object -> removals.add(new Effect.Remove(key, object.revision())));
-            return now.plus(Retries.LONGEST);
+            cache.get(key)
+                    .ifPresent(object -> deletions.add(new SchedulingEffect.Delete(key, object.revision())));
+            return now.plus(RetryQueue.MAX_BACKOFF);
         });
-        until.keySet().removeIf(key -> mirror.get(key).isEmpty());
-        return removals;
+        expiryTimes.keySet().removeIf(key -> cache.get(key).isEmpty());
+        return deletions;
     }
 
-    Optional<Instant> next() {
-        return until.values().stream().min(Instant::compareTo);
+    Optional<Instant> nextDeadline() {
+        return expiryTimes.values().stream().min(Instant::compareTo);
     }
 }

@@ -31,7 +31,7 @@ final class FairWorkQueue {
     /** The namespace that was served longest ago comes first. No queue is empty. */
     private final Map<Namespace, TreeSet<ResourceKey>> queues = new LinkedHashMap<>();
 
-    private record Turn(Iterator<ResourceKey> keys, long spent) {}
+    private record NamespaceCursor(Iterator<ResourceKey> keys, long spentCost) {}
 
     void add(ResourceKey key) {
         queues.computeIfAbsent(key.namespace(), _ -> new TreeSet<>()).add(key);
@@ -58,51 +58,51 @@ final class FairWorkQueue {
     }
 
     /** Removes up to {@code limit} keys that are not in flight, and returns them sorted. */
-    List<ResourceKey> take(int limit, Set<ResourceKey> inFlight, ToLongFunction<ResourceKey> cost) {
-        Deque<Turn> turns =
-                turns(inFlight).limit(limit).collect(Collectors.toCollection(ArrayDeque::new));
-        List<ResourceKey> taken = new ArrayList<>();
-        while (taken.size() < limit && !turns.isEmpty()) {
-            Turn turn = turns.remove();
-            ResourceKey key = turn.keys().next();
-            taken.add(key);
-            long spent = turn.spent() + cost.applyAsLong(key);
-            if (spent < NAMESPACE_BUDGET && turn.keys().hasNext()) {
-                turns.add(new Turn(turn.keys(), spent));
+    List<ResourceKey> poll(int limit, Set<ResourceKey> inFlight, ToLongFunction<ResourceKey> cost) {
+        Deque<NamespaceCursor> cursors =
+                cursors(inFlight).limit(limit).collect(Collectors.toCollection(ArrayDeque::new));
+        List<ResourceKey> batch = new ArrayList<>();
+        while (batch.size() < limit && !cursors.isEmpty()) {
+            NamespaceCursor cursor = cursors.remove();
+            ResourceKey key = cursor.keys().next();
+            batch.add(key);
+            long spentCost = cursor.spentCost() + cost.applyAsLong(key);
+            if (spentCost < NAMESPACE_BUDGET && cursor.keys().hasNext()) {
+                cursors.add(new NamespaceCursor(cursor.keys(), spentCost));
             }
         }
-        for (ResourceKey key : taken) {
+        for (ResourceKey key : batch) {
             remove(key);
             TreeSet<ResourceKey> rest = queues.remove(key.namespace());
             if (rest != null) {
                 queues.put(key.namespace(), rest);
             }
         }
-        Collections.sort(taken);
-        return taken;
+        Collections.sort(batch);
+        return batch;
     }
 
-    /** Returns true if {@link #take} would return a key. */
+    /** Returns true if {@link #poll} would return a key. */
     boolean hasReady(Set<ResourceKey> inFlight) {
-        return turns(inFlight).findAny().isPresent();
+        return cursors(inFlight).findAny().isPresent();
     }
 
-    private Stream<Turn> turns(Set<ResourceKey> inFlight) {
+    private Stream<NamespaceCursor> cursors(Set<ResourceKey> inFlight) {
         if (queues.isEmpty()) {
             return Stream.empty();
         }
-        Map<Namespace, Long> spent =
+        Map<Namespace, Long> spentCost =
                 inFlight.stream()
                         .collect(
                                 Collectors.groupingBy(
                                         ResourceKey::namespace, Collectors.counting()));
         return queues.entrySet().stream()
                 .map(entry ->
-                        new Turn(
+                        new NamespaceCursor(
                                 entry.getValue().stream()
                                         .filter(key -> !inFlight.contains(key))
                                         .iterator(),
-                                spent.getOrDefault(entry.getKey(), 0L)))
-                .filter(turn -> turn.spent() < NAMESPACE_BUDGET && turn.keys().hasNext());
+                                spentCost.getOrDefault(entry.getKey(), 0L)))
+                .filter(cursor -> cursor.spentCost() < NAMESPACE_BUDGET && cursor.keys().hasNext());
     }
 }

@@ -25,29 +25,29 @@ final class ObjectReferences {
     /**
      * The fields that name objects of one type. Each {@code *} stands for all children of a node.
      */
-    private record Fields(ResourceType type, List<List<String>> paths) {
-        static Fields of(ResourceType type, String... paths) {
-            return new Fields(
+    private record ReferencePaths(ResourceType type, List<List<String>> paths) {
+        static ReferencePaths of(ResourceType type, String... paths) {
+            return new ReferencePaths(
                     type, Stream.of(paths).map(path -> List.of(path.split("/", -1))).toList());
         }
     }
 
     static final String DEFAULT_ACCOUNT = "default";
 
-    private static final Fields CLAIMS =
-            Fields.of(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");
+    private static final ReferencePaths CLAIM_REFERENCES =
+            ReferencePaths.of(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");
 
     /** The two leading wildcards cover containers, init containers and ephemeral containers. */
-    private static final List<Fields> OF_POD =
+    private static final List<ReferencePaths> POD_REFERENCES =
             List.of(
-                    CLAIMS,
-                    Fields.of(
+                    CLAIM_REFERENCES,
+                    ReferencePaths.of(
                             ResourceType.CONFIG_MAPS,
                             "*/*/env/*/valueFrom/configMapKeyRef/name",
                             "*/*/envFrom/*/configMapRef/name",
                             "volumes/*/configMap/name",
                             "volumes/*/projected/sources/*/configMap/name"),
-                    Fields.of(
+                    ReferencePaths.of(
                             ResourceType.SECRETS,
                             "*/*/env/*/valueFrom/secretKeyRef/name",
                             "*/*/envFrom/*/secretRef/name",
@@ -56,28 +56,28 @@ final class ObjectReferences {
                             "volumes/*/*/secretRef/name",
                             "volumes/*/csi/nodePublishSecretRef/name",
                             "volumes/*/projected/sources/*/secret/name"),
-                    Fields.of(
+                    ReferencePaths.of(
                             ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
-                    Fields.of(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
-                    Fields.of(
+                    ReferencePaths.of(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
+                    ReferencePaths.of(
                             new ResourceType("resource.k8s.io", "resourceclaims"),
                             "resourceClaims/*/resourceClaimName"),
-                    Fields.of(
+                    ReferencePaths.of(
                             new ResourceType("resource.k8s.io", "resourceclaimtemplates"),
                             "resourceClaims/*/resourceClaimTemplateName"));
 
-    private static final Map<String, List<Fields>> BY_KIND =
+    private static final Map<String, List<ReferencePaths>> REFERENCES_BY_KIND =
             Map.of(
                     "ServiceAccount",
                             List.of(
-                                    Fields.of(
+                                    ReferencePaths.of(
                                             ResourceType.SECRETS,
                                             "secrets/*/name",
                                             "imagePullSecrets/*/name")),
                     "Ingress",
                             List.of(
-                                    Fields.of(ResourceType.SECRETS, "spec/tls/*/secretName"),
-                                    Fields.of(
+                                    ReferencePaths.of(ResourceType.SECRETS, "spec/tls/*/secretName"),
+                                    ReferencePaths.of(
                                             ResourceType.SERVICES,
                                             "spec/defaultBackend/service/name",
                                             "spec/rules/*/http/paths/*/backend/service/name")));
@@ -91,9 +91,9 @@ final class ObjectReferences {
     static SortedSet<ResourceKey> of(
             Document object, Function<ResourceKey, Optional<Document>> objects) {
         Namespace namespace = object.namespace();
-        SortedSet<ResourceKey> keys = byKind(object);
-        if (PodTemplate.isIn(object)) {
-            keys.addAll(find(OF_POD, PodTemplate.of(object).spec(), namespace));
+        SortedSet<ResourceKey> keys = kindSpecificReferences(object);
+        if (PodTemplate.existsIn(object)) {
+            keys.addAll(find(POD_REFERENCES, PodTemplate.of(object).spec(), namespace));
             var fallback =
                     new ResourceKey(ResourceType.SERVICE_ACCOUNTS, namespace, DEFAULT_ACCOUNT);
             ResourceKey account =
@@ -103,9 +103,9 @@ final class ObjectReferences {
                             .orElse(fallback);
             keys.remove(fallback);
             objects.apply(account)
-                    .ifPresent(found -> {
+                    .ifPresent(serviceAccount -> {
                         keys.add(account);
-                        keys.addAll(byKind(found));
+                        keys.addAll(kindSpecificReferences(serviceAccount));
                     });
         }
         return keys;
@@ -113,24 +113,24 @@ final class ObjectReferences {
 
     /** Returns the claims that the pods mount. */
     static SortedSet<ResourceKey> claims(PodTemplate pods, Namespace namespace) {
-        return find(List.of(CLAIMS), pods.spec(), namespace);
+        return find(List.of(CLAIM_REFERENCES), pods.spec(), namespace);
     }
 
-    private static SortedSet<ResourceKey> byKind(Document object) {
+    private static SortedSet<ResourceKey> kindSpecificReferences(Document object) {
         return find(
-                BY_KIND.getOrDefault(object.kind(), List.of()), object.node(), object.namespace());
+                REFERENCES_BY_KIND.getOrDefault(object.kind(), List.of()), object.node(), object.namespace());
     }
 
     private static SortedSet<ResourceKey> find(
-            List<Fields> table, JsonNode root, Namespace namespace) {
+            List<ReferencePaths> table, JsonNode root, Namespace namespace) {
         SortedSet<ResourceKey> keys = new TreeSet<>();
-        for (Fields fields : table) {
-            for (List<String> path : fields.paths()) {
+        for (ReferencePaths references : table) {
+            for (List<String> path : references.paths()) {
                 walk(
                         root,
                         path,
                         0,
-                        name -> keys.add(new ResourceKey(fields.type(), namespace, name)));
+                        name -> keys.add(new ResourceKey(references.type(), namespace, name)));
             }
         }
         return keys;

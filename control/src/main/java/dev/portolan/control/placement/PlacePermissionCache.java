@@ -56,7 +56,7 @@ final class PlacePermissionCache {
         }
     }
 
-    PlacePermission of(PlacementPolicy policy, WorkloadRef object) {
+    PlacePermission permissionFor(PlacementPolicy policy, WorkloadRef object) {
         Namespace namespace =
                 object.kind().equals("Namespace")
                         ? Namespace.of(object.name())
@@ -85,8 +85,8 @@ final class PlacePermissionCache {
                     ? Set.of()
                     : Set.of(changed.namespace());
         }
-        Set<Namespace> all = Set.copyOf(cached.keySet());
+        Set<Namespace> evicted = Set.copyOf(cached.keySet());
         cached.clear();
-        return all;
+        return evicted;
     }
 }

@@ -15,29 +15,29 @@ import java.util.Map;
  * A view of the pod template in a workload's manifest. Fields are read on demand.
  */
 record PodTemplate(JsonNode metadata, JsonNode spec) {
-    private static final String[] DIRECT = {"spec", "template"};
-    private static final String[] IN_JOB = {"spec", "jobTemplate", "spec", "template"};
-    private static final Map<String, String[]> PATHS =
+    private static final String[] TEMPLATE_PATH = {"spec", "template"};
+    private static final String[] CRON_JOB_TEMPLATE_PATH = {"spec", "jobTemplate", "spec", "template"};
+    private static final Map<String, String[]> PATH_BY_KIND =
             Map.of(
-                    "apps/Deployment", DIRECT,
-                    "apps/StatefulSet", DIRECT,
-                    "apps/DaemonSet", DIRECT,
-                    "apps/ReplicaSet", DIRECT,
-                    "batch/Job", DIRECT,
-                    "batch/CronJob", IN_JOB);
+                    "apps/Deployment", TEMPLATE_PATH,
+                    "apps/StatefulSet", TEMPLATE_PATH,
+                    "apps/DaemonSet", TEMPLATE_PATH,
+                    "apps/ReplicaSet", TEMPLATE_PATH,
+                    "batch/Job", TEMPLATE_PATH,
+                    "batch/CronJob", CRON_JOB_TEMPLATE_PATH);
 
     /**
  * Returns true if the object is of a built-in kind that has a pod template.
  */
-    static boolean isIn(Document object) {
-        return PATHS.containsKey(groupKind(object));
+    static boolean existsIn(Document object) {
+        return PATH_BY_KIND.containsKey(groupKind(object));
     }
 
     /**
  * Returns the pod template of a manifest, or an empty template if there is none.
  */
     static PodTemplate of(Document workload) {
-        String[] path = PATHS.get(groupKind(workload));
+        String[] path = PATH_BY_KIND.get(groupKind(workload));
         JsonNode template = path == null ? MissingNode.getInstance() : workload.at(path);
         return new PodTemplate(template.path("metadata"), template.path("spec"));
     }
@@ -47,7 +47,7 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
     }
 
     Map<String, String> labels() {
-        return texts(metadata.path("labels"));
+        return toStringMap(metadata.path("labels"));
     }
 
     /**
@@ -65,9 +65,9 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
         return PodRequest.of(spec);
     }
 
-    static Map<String, String> texts(JsonNode node) {
-        Map<String, String> texts = new LinkedHashMap<>();
-        node.properties().forEach(entry -> texts.put(entry.getKey(), entry.getValue().asText()));
-        return texts;
+    static Map<String, String> toStringMap(JsonNode node) {
+        Map<String, String> values = new LinkedHashMap<>();
+        node.properties().forEach(entry -> values.put(entry.getKey(), entry.getValue().asText()));
+        return values;
     }
 }

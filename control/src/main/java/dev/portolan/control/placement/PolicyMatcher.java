@@ -44,8 +44,8 @@ final class PolicyMatcher {
 
     Optional<PlacementPolicy> match(Document object) {
         return Stream.concat(
-                        first(object.namespace(), object).stream(),
-                        first(Namespace.NONE, object).stream())
+                        firstMatch(object.namespace(), object).stream(),
+                        firstMatch(Namespace.NONE, object).stream())
                 .min(PRECEDENCE);
     }
 
@@ -64,7 +64,7 @@ final class PolicyMatcher {
         return expressionCosts.getOrDefault(namespace, 0L);
     }
 
-    private Optional<PlacementPolicy> first(Namespace namespace, Document object) {
+    private Optional<PlacementPolicy> firstMatch(Namespace namespace, Document object) {
         return byNamespace.getOrDefault(namespace, List.of()).stream()
                 .filter(policy -> policy.selects(object))
                 .findFirst();

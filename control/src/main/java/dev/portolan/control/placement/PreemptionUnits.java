@@ -23,12 +23,12 @@ final class PreemptionUnits {
         }
         boolean indivisible = WorkloadReader.ref(template).isBatch();
         List<ClusterReplicas> units = new ArrayList<>();
-        int left = budget;
+        int remainingBudget = budget;
         for (ClusterReplicas share : shares) {
             int size = indivisible ? share.replicas() : 1;
-            for (int taken = 0; taken < share.replicas() && size <= left; taken += size) {
+            for (int taken = 0; taken < share.replicas() && size <= remainingBudget; taken += size) {
                 units.add(new ClusterReplicas(share.cluster(), size));
-                left -= size;
+                remainingBudget -= size;
             }
         }
         return units;

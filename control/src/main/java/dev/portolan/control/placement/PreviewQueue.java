@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
  * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Fairness matters because previews run on the scheduling loop's thread, and every ProtectedApplication requests one periodically without any user being charged for it. Not thread-safe.
  */
 final class PreviewQueue {
-    private final Map<Namespace, Deque<Preview>> queues = new LinkedHashMap<>();
+    private final Map<Namespace, Deque<Request>> queues = new LinkedHashMap<>();
 
     /**
  * A manifest to preview. The caller cancels {@code result} when it stops waiting.
  */
-    record Preview(Document manifest, CompletableFuture<PlacementPreview.Answer> answer) {}
+    record Request(Document manifest, CompletableFuture<PlacementPreview.Result> result) {}
 
-    void add(Preview preview) {
-        queues.computeIfAbsent(preview.manifest().namespace(), _ -> new ArrayDeque<>())
-                .add(preview);
+    void add(Request request) {
+        queues.computeIfAbsent(request.manifest().namespace(), _ -> new ArrayDeque<>())
+                .add(request);
     }
 
     boolean isEmpty() {
@@ -33,10 +33,10 @@ final class PreviewQueue {
     }
 
     /** Removes and returns the oldest preview of each namespace that is still awaited. */
-    List<Preview> nextRound() {
-        List<Preview> round = new ArrayList<>();
-        for (Deque<Preview> queue : queues.values()) {
-            queue.removeIf(preview -> preview.answer().isDone());
+    List<Request> nextRound() {
+        List<Request> round = new ArrayList<>();
+        for (Deque<Request> queue : queues.values()) {
+            queue.removeIf(request -> request.result().isDone());
             if (!queue.isEmpty()) {
                 round.add(queue.remove());
             }

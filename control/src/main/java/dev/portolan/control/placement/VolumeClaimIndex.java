@@ -21,8 +21,8 @@ final class VolumeClaimIndex {
     void add(Placement placement) {
         List<ResourceKey> claims =
                 placement.spec().dependencies().stream()
-                        .filter(used -> used.plural().equals(ResourceType.VOLUME_CLAIMS.plural()))
-                        .map(used -> used.key(placement.namespace()))
+                        .filter(dependency -> dependency.plural().equals(ResourceType.VOLUME_CLAIMS.plural()))
+                        .map(dependency -> dependency.key(placement.namespace()))
                         .toList();
         if (claims.isEmpty() || placement.replicasWithVolumes().isEmpty()) {
             return;

@@ -3,7 +3,7 @@ package dev.portolan.control.placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.model.workload.WorkloadSet;
+import dev.portolan.model.workload.WorkloadGang;
 
 import java.util.List;
 
@@ -24,7 +24,7 @@ final class WorkloadLimits {
     private WorkloadLimits() {}
 
     /** Throws a {@link DocumentException} if the labels or node constraints are too large. */
-    static void check(Document template, PodTemplate pods) {
+    static void checkSelectorSizes(Document template, PodTemplate pods) {
         SizeLimit.requireWeight(
                 "metadata.labels", template.at("metadata", "labels"), MAX_SELECTOR_BYTES);
         SizeLimit.requireWeight("pod labels", pods.metadata().path("labels"), MAX_SELECTOR_BYTES);
@@ -34,15 +34,15 @@ final class WorkloadLimits {
     }
 
     /** Returns the workload, or throws a {@link DocumentException} if a count is too high. */
-    static Workload checked(Workload workload) {
+    static Workload checkCounts(Workload workload) {
         SizeLimit.require("spec", workload.replicas(), MAX_REPLICAS, "replicas");
         SizeLimit.require("spec", workload.dependencies().size(), MAX_REFERENCES, "dependencies");
         SizeLimit.require("spec", workload.volumes().size(), MAX_REFERENCES, "volume claims");
         SizeLimit.require(
                 Workload.CALLS_ANNOTATION, workload.calls().size(), MAX_REFERENCES, "services");
         SizeLimit.require(
-                WorkloadSet.SIZE_ANNOTATION,
-                workload.set().map(WorkloadSet::size).orElse(0),
+                WorkloadGang.SIZE_ANNOTATION,
+                workload.gang().map(WorkloadGang::size).orElse(0),
                 MAX_GANG_SIZE,
                 "workloads");
         return workload;

@@ -13,10 +13,10 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
-import dev.portolan.model.workload.VolumeNeed;
+import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.model.workload.WorkloadSet;
+import dev.portolan.model.workload.WorkloadGang;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +43,7 @@ record WorkloadReader(
  * Returns true if the object runs pods. Other objects are propagated to every eligible cluster.
  */
     static boolean isWorkload(Document object) {
-        return PodTemplate.isIn(object);
+        return PodTemplate.existsIn(object);
     }
 
     /** Returns true for a Service of the workload, and for the default ServiceAccount. */
@@ -69,8 +69,8 @@ record WorkloadReader(
     Workload read(Document object) {
         boolean hasPods = isWorkload(object);
         PodTemplate pods = PodTemplate.of(object);
-        WorkloadLimits.check(object, pods);
-        List<Document> selecting = hasPods ? selecting(object, pods) : List.of();
+        WorkloadLimits.checkSelectorSizes(object, pods);
+        List<Document> ownServices = hasPods ? selectingServices(object, pods) : List.of();
         var workload =
                 new Workload(
                         ref(object),
@@ -80,41 +80,41 @@ record WorkloadReader(
                         NodeConstraints.of(pods.spec()),
                         Set.of(object.apiVersion() + "/" + object.kind()),
                         hasPods ? volumes(object, pods) : List.of(),
-                        calls(object),
-                        selecting.stream()
+                        calledServices(object),
+                        ownServices.stream()
                                 .map(service -> new ServiceRef(service.namespace(), service.name()))
                                 .sorted()
                                 .toList(),
-                        dependencies(object, selecting),
+                        dependencies(object, ownServices),
                         hasPods ? priority(pods.priorityClass()) : Priority.NORMAL,
-                        hasPods ? set(object.annotations()) : Optional.empty());
-        return WorkloadLimits.checked(workload);
+                        hasPods ? gang(object.annotations()) : Optional.empty());
+        return WorkloadLimits.checkCounts(workload);
     }
 
-    private static Optional<WorkloadSet> set(Map<String, String> annotations) {
-        String name = annotations.getOrDefault(WorkloadSet.NAME_ANNOTATION, "");
-        String size = annotations.getOrDefault(WorkloadSet.SIZE_ANNOTATION, "0");
+    private static Optional<WorkloadGang> gang(Map<String, String> annotations) {
+        String name = annotations.getOrDefault(WorkloadGang.NAME_ANNOTATION, "");
+        String size = annotations.getOrDefault(WorkloadGang.SIZE_ANNOTATION, "0");
         if (name.isEmpty()) {
             return Optional.empty();
         }
         if (!size.matches("\\d{1,4}")) {
             throw new DocumentException(
-                    "metadata.annotations[" + WorkloadSet.SIZE_ANNOTATION + "]",
+                    "metadata.annotations[" + WorkloadGang.SIZE_ANNOTATION + "]",
                     "must be the number of workloads in the gang, not " + size);
         }
-        return Optional.of(new WorkloadSet(name, Integer.parseInt(size)));
+        return Optional.of(new WorkloadGang(name, Integer.parseInt(size)));
     }
 
     /**
  * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is ignored.
  */
     private Priority priority(String className) {
-        for (Document known : priorityClasses.get()) {
+        for (Document priorityClass : priorityClasses.get()) {
             if (className.isEmpty()
-                    ? known.at("globalDefault").asBoolean()
-                    : known.name().equals(className)) {
+                    ? priorityClass.at("globalDefault").asBoolean()
+                    : priorityClass.name().equals(className)) {
                 return new Priority(
-                        known.at("value").asInt(), !known.text("preemptionPolicy").equals("Never"));
+                        priorityClass.at("value").asInt(), !priorityClass.text("preemptionPolicy").equals("Never"));
             }
         }
         return Priority.builtIn(className);
@@ -147,11 +147,11 @@ record WorkloadReader(
                         : "parallelism");
     }
 
-    private List<Document> selecting(Document object, PodTemplate pods) {
+    private List<Document> selectingServices(Document object, PodTemplate pods) {
         Map<String, String> labels = pods.labels();
-        String governing = object.text("spec", "serviceName");
+        String governingService = object.text("spec", "serviceName");
         return services.apply(object.namespace()).stream()
-                .filter(service -> selects(service, labels) || service.name().equals(governing))
+                .filter(service -> selects(service, labels) || service.name().equals(governingService))
                 .toList();
     }
 
@@ -170,8 +170,8 @@ record WorkloadReader(
         return selects;
     }
 
-    private List<VolumeNeed> volumes(Document object, PodTemplate pods) {
-        List<VolumeNeed> needs = new ArrayList<>();
+    private List<VolumeRequirement> volumes(Document object, PodTemplate pods) {
+        List<VolumeRequirement> requirements = new ArrayList<>();
         for (JsonNode template : object.items("spec", "volumeClaimTemplates")) {
             String name =
                     template.path("metadata").path("name").asText()
@@ -179,27 +179,27 @@ record WorkloadReader(
                             + object.name()
                             + "-"
                             + Math.max(0, object.at("spec", "ordinals", "start").asInt());
-            needs.add(need(name, template));
+            requirements.add(volumeRequirement(name, template));
         }
         for (ResourceKey key : ObjectReferences.claims(pods, object.namespace())) {
-            objects.apply(key).ifPresent(claim -> needs.add(need(claim.name(), claim.node())));
+            objects.apply(key).ifPresent(claim -> requirements.add(volumeRequirement(claim.name(), claim.node())));
         }
-        return needs;
+        return requirements;
     }
 
-    private static VolumeNeed need(String name, JsonNode claim) {
+    private static VolumeRequirement volumeRequirement(String name, JsonNode claim) {
         String size =
                 claim.path("spec").path("resources").path("requests").path("storage").asText("0");
         try {
-            return new VolumeNeed(
-                    name, VolumeNeed.storageClass(claim).orElse(""), Bytes.parse(size));
+            return new VolumeRequirement(
+                    name, VolumeRequirement.storageClass(claim).orElse(""), Bytes.parse(size));
         } catch (IllegalArgumentException e) {
             throw new DocumentException(
                     "claim " + name + ": storage", String.valueOf(e.getMessage()));
         }
     }
 
-    private static List<ServiceRef> calls(Document object) {
+    private static List<ServiceRef> calledServices(Document object) {
         List<ServiceRef> calls = new ArrayList<>();
         for (String entry :
                 object.annotations().getOrDefault(Workload.CALLS_ANNOTATION, "").split(",", -1)) {
@@ -217,9 +217,9 @@ record WorkloadReader(
         return calls;
     }
 
-    private List<ResourceKey> dependencies(Document object, List<Document> selecting) {
+    private List<ResourceKey> dependencies(Document object, List<Document> ownServices) {
         SortedSet<ResourceKey> keys = ObjectReferences.of(object, objects);
-        selecting.forEach(service ->
+        ownServices.forEach(service ->
                 keys.add(
                         new ResourceKey(
                                 ResourceType.SERVICES, service.namespace(), service.name())));

@@ -9,57 +9,57 @@ final class ElectionTimer {
     /**
  * The minimum election timeout.
  */
-    private final long timeout;
+    private final long timeoutNanos;
 
     private final RandomGenerator random;
-    private long at;
+    private long deadline;
 
-    ElectionTimer(Timing timing, RandomGenerator random) {
-        this.timeout = timing.election().toNanos();
+    ElectionTimer(RaftTiming timing, RandomGenerator random) {
+        this.timeoutNanos = timing.electionTimeout().toNanos();
         this.random = random;
     }
 
-    long at() {
-        return at;
+    long deadline() {
+        return deadline;
     }
 
-    boolean isDue(long now) {
-        return now - at >= 0;
+    boolean isExpired(long now) {
+        return now - deadline >= 0;
     }
 
     /**
  * Expires the timer, for a sole voter that has no leader to wait for.
  */
-    void ring(long now) {
-        at = now;
+    void expireNow(long now) {
+        deadline = now;
     }
 
     /**
  * Restarts the timer with 1 to 1.5 election timeouts.
  */
-    void waitForLeader(long now) {
-        at = now + timeout + random.nextLong(timeout / 2);
+    void reset(long now) {
+        deadline = now + timeoutNanos + random.nextLong(timeoutNanos / 2);
     }
 
     /**
  * Schedules an early retry. A PreVote round is not disruptive, and it can fail merely because a peer heard from the leader slightly later than this node did.
  */
-    void tryAgain(long now) {
-        long pause = timeout / 4;
-        at = now + pause + random.nextLong(pause);
+    void scheduleRetry(long now) {
+        long delay = timeoutNanos / 4;
+        deadline = now + delay + random.nextLong(delay);
     }
 
     /**
  * Postpones this node's campaign to avoid a split vote with another candidate. The delay is shorter than the retry interval, so a candidate that cannot win does not block the others.
  */
-    void giveWay(long now) {
-        at = Math.max(at, now + timeout / 8);
+    void yieldToCandidate(long now) {
+        deadline = Math.max(deadline, now + timeoutNanos / 8);
     }
 
     /**
  * Returns true if the last contact with the leader was less than the minimum election timeout ago.
  */
-    boolean believes(long then, long now) {
-        return now - then < timeout;
+    boolean isWithinTimeout(long lastContactAt, long now) {
+        return now - lastContactAt < timeoutNanos;
     }
 }

@@ -25,20 +25,20 @@ final class SnapshotFormat {
     static final int TRAILER_BYTES = 56;
     static final int DIGEST_BYTES = 32;
 
-    private static final byte[] BEGIN = "PTLNSNAP".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] END = "PTLNDONE".getBytes(StandardCharsets.US_ASCII);
-    private static final int LARGEST_CHUNK = 1 << 26;
+    private static final byte[] HEADER_MAGIC = "PTLNSNAP".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] TRAILER_MAGIC = "PTLNDONE".getBytes(StandardCharsets.US_ASCII);
+    private static final int MAX_CHUNK_BYTES = 1 << 26;
 
     private SnapshotFormat() {}
 
     static ByteBuffer header(LogIndex index, int chunkBytes) {
         ByteBuffer header =
                 ByteBuffer.allocate(HEADER_BYTES)
-                        .put(BEGIN)
+                        .put(HEADER_MAGIC)
                         .putInt(FORMAT)
                         .putInt(chunkBytes)
                         .putLong(index.value());
-        return sealed(header);
+        return appendChecksum(header);
     }
 
     /**
@@ -47,12 +47,12 @@ final class SnapshotFormat {
  */
     record Header(LogIndex index, int chunkBytes) {}
 
-    static Header readHeader(ByteBuffer header, Origin where) {
-        check(header, BEGIN, where, "has no valid snapshot header");
+    static Header readHeader(ByteBuffer header, SnapshotErrorContext errorContext) {
+        verifySection(header, HEADER_MAGIC, errorContext, "has no valid snapshot header");
         int format = header.getInt();
         if (format != FORMAT) {
             throw new SnapshotException(
-                    where
+                    errorContext
                             + " has format "
                             + format
                             + ", this version reads "
@@ -61,8 +61,8 @@ final class SnapshotFormat {
         }
         int chunkBytes = header.getInt();
         long index = header.getLong();
-        if (index < 0 || chunkBytes < 1 || chunkBytes > LARGEST_CHUNK) {
-            throw where.damaged("has an invalid header with chunk size " + chunkBytes + " and index " + index);
+        if (index < 0 || chunkBytes < 1 || chunkBytes > MAX_CHUNK_BYTES) {
+            throw errorContext.damaged("has an invalid header with chunk size " + chunkBytes + " and index " + index);
         }
         return new Header(new LogIndex(index), chunkBytes);
     }
@@ -71,14 +71,14 @@ final class SnapshotFormat {
         return ByteBuffer.allocate(CHUNK_HEADER_BYTES)
                 .putInt(number)
                 .putInt(content.remaining())
-                .putInt(checksum(number, content))
+                .putInt(chunkChecksum(number, content))
                 .flip();
     }
 
     /**
  * Returns the CRC32C of a chunk's number, length and content.
  */
-    static int checksum(int number, ByteBuffer content) {
+    static int chunkChecksum(int number, ByteBuffer content) {
         CRC32C crc = new CRC32C();
         crc.update(
                 ByteBuffer.allocate(2 * Integer.BYTES)
@@ -92,15 +92,15 @@ final class SnapshotFormat {
     static ByteBuffer trailer(SnapshotManifest manifest) {
         ByteBuffer trailer =
                 ByteBuffer.allocate(TRAILER_BYTES)
-                        .put(END)
+                        .put(TRAILER_MAGIC)
                         .putInt(manifest.chunks())
                         .putLong(manifest.bytes())
                         .put(HexFormat.of().parseHex(manifest.digest()));
-        return sealed(trailer);
+        return appendChecksum(trailer);
     }
 
-    static SnapshotManifest readTrailer(ByteBuffer trailer, Header header, Origin where) {
-        check(trailer, END, where, "has no valid snapshot trailer");
+    static SnapshotManifest readTrailer(ByteBuffer trailer, Header header, SnapshotErrorContext errorContext) {
+        verifySection(trailer, TRAILER_MAGIC, errorContext, "has no valid snapshot trailer");
         int chunks = trailer.getInt();
         long bytes = trailer.getLong();
         byte[] digest = new byte[DIGEST_BYTES];
@@ -113,26 +113,26 @@ final class SnapshotFormat {
                 HexFormat.of().formatHex(digest));
     }
 
-    static long offset(int chunk, int chunkBytes) {
+    static long chunkOffset(int chunk, int chunkBytes) {
         return HEADER_BYTES + (long) chunk * (CHUNK_HEADER_BYTES + chunkBytes);
     }
 
-    private static void check(ByteBuffer part, byte[] magic, Origin where, String otherwise) {
-        byte[] found = new byte[magic.length];
-        part.get(found);
-        boolean same = Arrays.equals(found, magic);
-        if (!same || part.getInt(part.limit() - Integer.BYTES) != seal(part)) {
-            throw where.damaged(otherwise);
+    private static void verifySection(ByteBuffer section, byte[] magic, SnapshotErrorContext errorContext, String problem) {
+        byte[] actualMagic = new byte[magic.length];
+        section.get(actualMagic);
+        boolean magicMatches = Arrays.equals(actualMagic, magic);
+        if (!magicMatches || section.getInt(section.limit() - Integer.BYTES) != sectionChecksum(section)) {
+            throw errorContext.damaged(problem);
         }
     }
 
-    private static ByteBuffer sealed(ByteBuffer part) {
-        return part.putInt(seal(part)).flip();
+    private static ByteBuffer appendChecksum(ByteBuffer section) {
+        return section.putInt(sectionChecksum(section)).flip();
     }
 
-    private static int seal(ByteBuffer part) {
+    private static int sectionChecksum(ByteBuffer section) {
         CRC32C crc = new CRC32C();
-        crc.update(part.duplicate().rewind().limit(part.capacity() - Integer.BYTES));
+        crc.update(section.duplicate().rewind().limit(section.capacity() - Integer.BYTES));
         return (int) crc.getValue();
     }
 }

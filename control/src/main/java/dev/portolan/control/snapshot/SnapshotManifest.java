@@ -24,7 +24,7 @@ public record SnapshotManifest(
     /**
  * Returns the number of content bytes in a chunk.
  */
-    int lengthOf(int chunk) {
+    int chunkLength(int chunk) {
         return (int) Math.min(chunkBytes, bytes - (long) chunk * chunkBytes);
     }
 

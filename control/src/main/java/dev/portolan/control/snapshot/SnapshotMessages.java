@@ -8,59 +8,59 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian fields. Any change needs a new version; a node responds to an unknown version with {@link Failed}.
+ * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian fields. Any change needs a new version; a node responds to an unknown version with {@link ErrorResponse}.
  */
 final class SnapshotMessages {
     private static final byte FORMAT = 1;
-    private static final byte NEWEST = 1;
-    private static final byte CHUNK = 2;
-    private static final byte HAS = 3;
-    private static final byte HAS_NONE = 4;
-    private static final byte CONTENT = 5;
-    private static final byte FAILED = 6;
+    private static final byte MANIFEST_REQUEST = 1;
+    private static final byte CHUNK_REQUEST = 2;
+    private static final byte MANIFEST_RESPONSE = 3;
+    private static final byte NOT_FOUND_RESPONSE = 4;
+    private static final byte CHUNK_RESPONSE = 5;
+    private static final byte ERROR_RESPONSE = 6;
 
     sealed interface Message {}
 
     /**
- * The request for {@link SnapshotSource#newest}.
+ * The request for {@link SnapshotSource#newestManifest}.
  */
-    record Newest(LogIndex atLeast) implements Message {}
+    record ManifestRequest(LogIndex minIndex) implements Message {}
 
     /**
- * The request for {@link SnapshotSource#chunk}.
+ * The request for {@link SnapshotSource#readChunk}.
  */
-    record Chunk(LogIndex index, int number) implements Message {}
+    record ChunkRequest(LogIndex index, int number) implements Message {}
 
-    record Has(SnapshotManifest manifest) implements Message {}
+    record ManifestResponse(SnapshotManifest manifest) implements Message {}
 
-    record HasNone() implements Message {}
+    record NotFoundResponse() implements Message {}
 
     @SuppressWarnings("ArrayRecordComponent")
-    record Content(byte[] bytes) implements Message {}
+    record ChunkResponse(byte[] bytes) implements Message {}
 
-    record Failed(String why) implements Message {}
+    record ErrorResponse(String reason) implements Message {}
 
     private SnapshotMessages() {}
 
     static byte[] encode(Message message) {
         ByteBuffer bytes =
                 switch (message) {
-                    case Newest newest ->
-                            buffer(NEWEST, Long.BYTES).putLong(newest.atLeast().value());
-                    case Chunk chunk ->
-                            buffer(CHUNK, Long.BYTES + Integer.BYTES)
+                    case ManifestRequest manifestRequest ->
+                            buffer(MANIFEST_REQUEST, Long.BYTES).putLong(manifestRequest.minIndex().value());
+                    case ChunkRequest chunk ->
+                            buffer(CHUNK_REQUEST, Long.BYTES + Integer.BYTES)
                                     .putLong(chunk.index().value())
                                     .putInt(chunk.number());
-                    case Has has -> manifest(has.manifest());
-                    case HasNone none -> buffer(HAS_NONE, 0);
-                    case Content content ->
-                            buffer(CONTENT, content.bytes().length).put(content.bytes());
-                    case Failed failed -> {
-                        byte[] why = failed.why().getBytes(StandardCharsets.UTF_8);
-                        yield buffer(FAILED, why.length).put(why);
+                    case ManifestResponse manifestResponse -> manifest(manifestResponse.manifest());
+                    case NotFoundResponse notFound -> buffer(NOT_FOUND_RESPONSE, 0);
+                    case ChunkResponse chunkResponse ->
+                            buffer(CHUNK_RESPONSE, chunkResponse.bytes().length).put(chunkResponse.bytes());
+                    case ErrorResponse errorResponse -> {
+                        byte[] reason = errorResponse.reason().getBytes(StandardCharsets.UTF_8);
+                        yield buffer(ERROR_RESPONSE, reason.length).put(reason);
                     }
                 };
-        return rest(bytes.flip());
+        return remainingBytes(bytes.flip());
     }
 
     /**
@@ -77,12 +77,12 @@ final class SnapshotMessages {
             }
             byte tag = in.get();
             return switch (tag) {
-                case NEWEST -> new Newest(new LogIndex(in.getLong()));
-                case CHUNK -> new Chunk(new LogIndex(in.getLong()), in.getInt());
-                case HAS -> new Has(manifest(in));
-                case HAS_NONE -> new HasNone();
-                case CONTENT -> new Content(rest(in));
-                case FAILED -> new Failed(new String(rest(in), StandardCharsets.UTF_8));
+                case MANIFEST_REQUEST -> new ManifestRequest(new LogIndex(in.getLong()));
+                case CHUNK_REQUEST -> new ChunkRequest(new LogIndex(in.getLong()), in.getInt());
+                case MANIFEST_RESPONSE -> new ManifestResponse(manifest(in));
+                case NOT_FOUND_RESPONSE -> new NotFoundResponse();
+                case CHUNK_RESPONSE -> new ChunkResponse(remainingBytes(in));
+                case ERROR_RESPONSE -> new ErrorResponse(new String(remainingBytes(in), StandardCharsets.UTF_8));
                 default ->
                         throw new SnapshotException(
                                 "unknown snapshot message tag " + tag);
@@ -93,7 +93,7 @@ final class SnapshotMessages {
     }
 
     private static ByteBuffer manifest(SnapshotManifest manifest) {
-        return buffer(HAS, 2 * Long.BYTES + 2 * Integer.BYTES + SnapshotFormat.DIGEST_BYTES)
+        return buffer(MANIFEST_RESPONSE, 2 * Long.BYTES + 2 * Integer.BYTES + SnapshotFormat.DIGEST_BYTES)
                 .putLong(manifest.index().value())
                 .putInt(manifest.chunkBytes())
                 .putInt(manifest.chunks())
@@ -107,16 +107,16 @@ final class SnapshotMessages {
         int chunks = in.getInt();
         long bytes = in.getLong();
         return new SnapshotManifest(
-                index, chunkBytes, chunks, bytes, HexFormat.of().formatHex(rest(in)));
+                index, chunkBytes, chunks, bytes, HexFormat.of().formatHex(remainingBytes(in)));
     }
 
     private static ByteBuffer buffer(byte tag, int length) {
         return ByteBuffer.allocate(2 + length).put(FORMAT).put(tag);
     }
 
-    private static byte[] rest(ByteBuffer in) {
-        byte[] rest = new byte[in.remaining()];
-        in.get(rest);
-        return rest;
+    private static byte[] remainingBytes(ByteBuffer in) {
+        byte[] remaining = new byte[in.remaining()];
+        in.get(remaining);
+        return remaining;
     }
 }

@@ -13,27 +13,27 @@ public final class SnapshotServer {
     }
 
     /**
- * Handles one request from a {@link RemoteSnapshots}. Blocks on disk reads, and returns failures as error responses.
+ * Handles one request from a {@link SnapshotClient}. Blocks on disk reads, and returns failures as error responses.
  */
-    public byte[] answer(byte[] request) {
+    public byte[] handle(byte[] request) {
         return SnapshotMessages.encode(reply(request));
     }
 
     private Message reply(byte[] request) {
         try {
             return switch (SnapshotMessages.decode(request)) {
-                case SnapshotMessages.Newest newest ->
-                        source.newest(newest.atLeast())
-                                .<Message>map(SnapshotMessages.Has::new)
-                                .orElseGet(SnapshotMessages.HasNone::new);
-                case SnapshotMessages.Chunk chunk ->
-                        new SnapshotMessages.Content(source.chunk(chunk.index(), chunk.number()));
+                case SnapshotMessages.ManifestRequest manifestRequest ->
+                        source.newestManifest(manifestRequest.minIndex())
+                                .<Message>map(SnapshotMessages.ManifestResponse::new)
+                                .orElseGet(SnapshotMessages.NotFoundResponse::new);
+                case SnapshotMessages.ChunkRequest chunk ->
+                        new SnapshotMessages.ChunkResponse(source.readChunk(chunk.index(), chunk.number()));
                 case Message other ->
-                        new SnapshotMessages.Failed(
+                        new SnapshotMessages.ErrorResponse(
                                 other.getClass().getSimpleName() + " is not a request");
             };
         } catch (SnapshotException e) {
-            return new SnapshotMessages.Failed(String.valueOf(e.getMessage()));
+            return new SnapshotMessages.ErrorResponse(String.valueOf(e.getMessage()));
         }
     }
 }

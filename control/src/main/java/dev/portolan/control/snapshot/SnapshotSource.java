@@ -12,11 +12,11 @@ public interface SnapshotSource {
  * Returns the manifest of the newest snapshot if its index is at least {@code minIndex}.
  * @throws SnapshotException if the source cannot be read
  */
-    Optional<SnapshotManifest> newest(LogIndex atLeast);
+    Optional<SnapshotManifest> newestManifest(LogIndex minIndex);
 
     /**
  * Returns the content of one chunk.
  * @throws SnapshotException if the snapshot has been deleted or the chunk is damaged
  */
-    byte[] chunk(LogIndex index, int number);
+    byte[] readChunk(LogIndex index, int number);
 }

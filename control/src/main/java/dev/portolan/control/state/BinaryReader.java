@@ -20,30 +20,30 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decodes the primitives of stored commands and snapshots, as written by {@link BinaryWriter}. Throws {@link FormatException} for malformed input and {@link UncheckedIOException} if the source fails.
+ * Decodes the primitives of stored commands and snapshots, as written by {@link BinaryWriter}. Throws {@link StateFormatException} for malformed input and {@link UncheckedIOException} if the source fails.
  */
 final class BinaryReader {
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final int BUFFER = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     // Shared by all readers, because the same few names recur in every command.
-    private static final KnownNames<ResourceType> TYPES = new KnownNames<>();
-    private static final KnownNames<Namespace> NAMESPACES = new KnownNames<>();
-    private static final KnownNames<String> CLIENTS = new KnownNames<>();
+    private static final DecodedNameCache<ResourceType> TYPES = new DecodedNameCache<>();
+    private static final DecodedNameCache<Namespace> NAMESPACES = new DecodedNameCache<>();
+    private static final DecodedNameCache<String> CLIENTS = new DecodedNameCache<>();
 
-    private final InputStream rest;
-    private final long size;
+    private final InputStream source;
+    private final long totalBytes;
     private final byte[] buffer;
-    private int next;
-    private int end;
+    private int cursor;
+    private int limit;
 
     /**
  * The offset of the buffer's first byte in the source.
  */
-    private long passed;
+    private long bufferOffset;
 
     BinaryReader(byte[] bytes) {
         this(bytes, bytes.length, InputStream.nullInputStream(), bytes.length);
@@ -53,100 +53,100 @@ final class BinaryReader {
  * Creates a reader for a stream of unknown length. The reader buffers ahead, so it must be the stream's only consumer.
  */
     BinaryReader(InputStream in) {
-        this(new byte[BUFFER], 0, in, Long.MAX_VALUE);
+        this(new byte[BUFFER_BYTES], 0, in, Long.MAX_VALUE);
     }
 
-    private BinaryReader(byte[] buffer, int end, InputStream rest, long size) {
+    private BinaryReader(byte[] buffer, int limit, InputStream source, long totalBytes) {
         this.buffer = buffer;
-        this.end = end;
-        this.rest = rest;
-        this.size = size;
+        this.limit = limit;
+        this.source = source;
+        this.totalBytes = totalBytes;
     }
 
-    int tag() {
-        need(1);
-        return buffer[next++];
+    int readTag() {
+        ensureBuffered(1);
+        return buffer[cursor++];
     }
 
-    int integer() {
-        need(Integer.BYTES);
-        int value = (int) INT.get(buffer, next);
-        next += Integer.BYTES;
+    int readInt() {
+        ensureBuffered(Integer.BYTES);
+        int value = (int) INT.get(buffer, cursor);
+        cursor += Integer.BYTES;
         return value;
     }
 
-    long number() {
-        need(Long.BYTES);
-        long value = (long) LONG.get(buffer, next);
-        next += Long.BYTES;
+    long readLong() {
+        ensureBuffered(Long.BYTES);
+        long value = (long) LONG.get(buffer, cursor);
+        cursor += Long.BYTES;
         return value;
     }
 
     /**
  * Reads an element count and checks it against the remaining input.
  */
-    int count() {
-        int count = integer();
-        if (count < 0 || count > size - position()) {
-            throw new FormatException(
+    int readCount() {
+        int count = readInt();
+        if (count < 0 || count > totalBytes - position()) {
+            throw new StateFormatException(
                     "at byte " + position() + ": invalid element count " + count);
         }
         return count;
     }
 
-    byte[] bytes() {
-        int count = count();
+    byte[] readBytes() {
+        int count = readCount();
         if (count > buffer.length) {
-            return large(count);
+            return readLargeArray(count);
         }
-        need(count);
-        next += count;
-        return Arrays.copyOfRange(buffer, next - count, next);
+        ensureBuffered(count);
+        cursor += count;
+        return Arrays.copyOfRange(buffer, cursor - count, cursor);
     }
 
-    String text() {
-        int count = count();
+    String readString() {
+        int count = readCount();
         if (count > buffer.length) {
-            return new String(large(count), StandardCharsets.UTF_8);
+            return new String(readLargeArray(count), StandardCharsets.UTF_8);
         }
-        need(count);
-        next += count;
-        return new String(buffer, next - count, count, StandardCharsets.UTF_8);
+        ensureBuffered(count);
+        cursor += count;
+        return new String(buffer, cursor - count, count, StandardCharsets.UTF_8);
     }
 
     /**
  * Reads a client name, interned so that the client's requests share one instance.
  */
-    String client() {
-        return known(CLIENTS, 1, this::text);
+    String readClientName() {
+        return readInterned(CLIENTS, 1, this::readString);
     }
 
-    Instant time() {
-        return Instant.ofEpochSecond(number(), integer());
+    Instant readInstant() {
+        return Instant.ofEpochSecond(readLong(), readInt());
     }
 
-    ResourceKey key() {
-        ResourceType type = known(TYPES, 2, () -> new ResourceType(text(), text()));
-        return new ResourceKey(type, known(NAMESPACES, 1, () -> Namespace.of(text())), text());
+    ResourceKey readKey() {
+        ResourceType type = readInterned(TYPES, 2, () -> new ResourceType(readString(), readString()));
+        return new ResourceKey(type, readInterned(NAMESPACES, 1, () -> Namespace.of(readString())), readString());
     }
 
-    ResourceVector amounts() {
-        int count = count();
-        Map<String, String> list = new LinkedHashMap<>();
+    ResourceVector readResources() {
+        int count = readCount();
+        Map<String, String> quantities = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            list.put(text(), text());
+            quantities.put(readString(), readString());
         }
-        return ResourceVector.parse(list);
+        return ResourceVector.parse(quantities);
     }
 
-    <T> Optional<T> optional(Supplier<T> reader) {
-        return tag() == 1 ? Optional.of(reader.get()) : Optional.empty();
+    <T> Optional<T> readOptional(Supplier<T> reader) {
+        return readTag() == 1 ? Optional.of(reader.get()) : Optional.empty();
     }
 
-    void end() {
+    void expectEnd() {
         try {
-            if (next < end || rest.read() >= 0) {
-                throw new FormatException(
+            if (cursor < limit || source.read() >= 0) {
+                throw new StateFormatException(
                         "unexpected trailing data after byte " + position());
             }
         } catch (IOException e) {
@@ -157,82 +157,82 @@ final class BinaryReader {
     /**
  * Returns the cached value for the next {@code stringCount} strings, or decodes it with {@code reader} and caches it. Bypasses the cache if the strings are not fully buffered.
  */
-    private <T> T known(KnownNames<T> names, int texts, Supplier<T> reader) {
-        int from = next;
+    private <T> T readInterned(DecodedNameCache<T> interner, int stringCount, Supplier<T> reader) {
+        int from = cursor;
         int to = from;
-        for (int i = 0; i < texts; i++) {
-            if (end - to < Integer.BYTES) {
+        for (int i = 0; i < stringCount; i++) {
+            if (limit - to < Integer.BYTES) {
                 return reader.get();
             }
             int length = (int) INT.get(buffer, to);
             to += Integer.BYTES;
-            if (length < 0 || length > end - to) {
+            if (length < 0 || length > limit - to) {
                 return reader.get();
             }
             to += length;
         }
-        T known = names.find(buffer, from, to);
-        if (known != null) {
-            next = to;
-            return known;
+        T cached = interner.get(buffer, from, to);
+        if (cached != null) {
+            cursor = to;
+            return cached;
         }
-        T read = reader.get();
-        names.add(buffer, from, to, read);
-        return read;
+        T decoded = reader.get();
+        interner.put(buffer, from, to, decoded);
+        return decoded;
     }
 
     private long position() {
-        return passed + next;
+        return bufferOffset + cursor;
     }
 
     /**
  * Ensures that the next {@code count} bytes are in the buffer. They must fit its capacity.
  */
-    private void need(int count) {
-        if (end - next < count) {
+    private void ensureBuffered(int count) {
+        if (limit - cursor < count) {
             fill(count);
         }
     }
 
     private void fill(int count) {
-        if (size < Long.MAX_VALUE) {
-            throw endsAt(passed + end);
+        if (totalBytes < Long.MAX_VALUE) {
+            throw truncatedAt(bufferOffset + limit);
         }
-        System.arraycopy(buffer, next, buffer, 0, end - next);
-        passed += next;
-        end -= next;
-        next = 0;
+        System.arraycopy(buffer, cursor, buffer, 0, limit - cursor);
+        bufferOffset += cursor;
+        limit -= cursor;
+        cursor = 0;
         try {
-            end += rest.readNBytes(buffer, end, buffer.length - end);
+            limit += source.readNBytes(buffer, limit, buffer.length - limit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (end < count) {
-            throw endsAt(passed + end);
+        if (limit < count) {
+            throw truncatedAt(bufferOffset + limit);
         }
     }
 
-    private byte[] large(int count) {
-        int buffered = end - next;
+    private byte[] readLargeArray(int count) {
+        int buffered = limit - cursor;
         try {
             // readNBytes allocates as data arrives, so a corrupt length cannot cause a huge
             // allocation.
-            byte[] further = rest.readNBytes(count - buffered);
-            byte[] all = new byte[buffered + further.length];
-            System.arraycopy(buffer, next, all, 0, buffered);
-            System.arraycopy(further, 0, all, buffered, further.length);
-            next = end;
-            passed += further.length;
-            if (all.length < count) {
-                throw endsAt(position());
+            byte[] unbuffered = source.readNBytes(count - buffered);
+            byte[] combined = new byte[buffered + unbuffered.length];
+            System.arraycopy(buffer, cursor, combined, 0, buffered);
+            System.arraycopy(unbuffered, 0, combined, buffered, unbuffered.length);
+            cursor = limit;
+            bufferOffset += unbuffered.length;
+            if (combined.length < count) {
+                throw truncatedAt(position());
             }
-            return all;
+            return combined;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static FormatException endsAt(long position) {
-        return new FormatException("unexpected end of data at byte " + position);
+    private static StateFormatException truncatedAt(long position) {
+        return new StateFormatException("unexpected end of data at byte " + position);
     }
 }

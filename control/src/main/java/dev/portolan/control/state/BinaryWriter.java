@@ -23,62 +23,62 @@ final class BinaryWriter {
         this.out = new DataOutputStream(out);
     }
 
-    void tag(int tag) {
-        write(() -> out.writeByte(tag));
+    void writeTag(int tag) {
+        unchecked(() -> out.writeByte(tag));
     }
 
-    void number(int number) {
-        write(() -> out.writeInt(number));
+    void writeNumber(int number) {
+        unchecked(() -> out.writeInt(number));
     }
 
-    void number(long number) {
-        write(() -> out.writeLong(number));
+    void writeNumber(long number) {
+        unchecked(() -> out.writeLong(number));
     }
 
-    void bytes(byte[] content) {
-        write(() -> {
+    void writeBytes(byte[] content) {
+        unchecked(() -> {
             out.writeInt(content.length);
             out.write(content);
         });
     }
 
-    void text(String text) {
-        bytes(text.getBytes(StandardCharsets.UTF_8));
+    void writeString(String text) {
+        writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    void time(Instant time) {
-        number(time.getEpochSecond());
-        number(time.getNano());
+    void writeInstant(Instant time) {
+        writeNumber(time.getEpochSecond());
+        writeNumber(time.getNano());
     }
 
-    void key(ResourceKey key) {
-        text(key.type().group());
-        text(key.type().plural());
-        text(key.namespace().name());
-        text(key.name());
+    void writeKey(ResourceKey key) {
+        writeString(key.type().group());
+        writeString(key.type().plural());
+        writeString(key.namespace().name());
+        writeString(key.name());
     }
 
-    void amounts(ResourceVector amounts) {
-        Map<String, String> list = amounts.toList();
-        number(list.size());
-        list.forEach((name, amount) -> {
-            text(name);
-            text(amount);
+    void writeResources(ResourceVector amounts) {
+        Map<String, String> quantities = amounts.toResourceList();
+        writeNumber(quantities.size());
+        quantities.forEach((name, amount) -> {
+            writeString(name);
+            writeString(amount);
         });
     }
 
-    <T> void optional(Optional<T> value, Consumer<T> writer) {
-        tag(value.isPresent() ? 1 : 0);
+    <T> void writeOptional(Optional<T> value, Consumer<T> writer) {
+        writeTag(value.isPresent() ? 1 : 0);
         value.ifPresent(writer);
     }
 
-    private interface Output {
+    private interface IoAction {
         void run() throws IOException;
     }
 
-    private static void write(Output output) {
+    private static void unchecked(IoAction action) {
         try {
-            output.run();
+            action.run();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

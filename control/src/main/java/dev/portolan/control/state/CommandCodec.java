@@ -33,67 +33,67 @@ public final class CommandCodec {
     private static final int CONFIGURE = 7;
     private static final int REPORT_LEVEL = 8;
     private static final int RAISE_LEVEL = 9;
-    private static final int OPEN_CLIENT = 10;
+    private static final int OPEN_SESSION = 10;
     private static final int CREATE = 1;
     private static final int UPDATE = 2;
     private static final int DELETE = 3;
 
     private CommandCodec() {}
 
-    public static byte[] encode(Request request) {
+    public static byte[] encode(CommandRequest request) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BinaryWriter out = new BinaryWriter(bytes);
-        out.tag(FORMAT);
-        out.text(request.id().client());
-        out.number(request.id().sequence());
+        out.writeTag(FORMAT);
+        out.writeString(request.id().client());
+        out.writeNumber(request.id().sequence());
         switch (request.command()) {
-            case Command.Transact transact -> {
-                out.tag(TRANSACT);
-                out.number(transact.writes().size());
-                transact.writes().forEach(write -> write(out, write));
+            case StoreCommand.Transact transact -> {
+                out.writeTag(TRANSACT);
+                out.writeNumber(transact.writes().size());
+                transact.writes().forEach(write -> encodeWrite(out, write));
             }
-            case Command.CommitPlan plan -> {
-                out.tag(COMMIT_PLAN);
-                commit(out, plan.commit());
+            case StoreCommand.CommitPlan plan -> {
+                out.writeTag(COMMIT_PLAN);
+                encodeCommit(out, plan.commit());
             }
-            case Command.RaiseEpoch raise -> {
-                out.tag(RAISE_EPOCH);
-                raise(out, raise);
+            case StoreCommand.RaiseEpoch raise -> {
+                out.writeTag(RAISE_EPOCH);
+                encodeRaiseEpoch(out, raise);
             }
-            case Command.AcquireLease acquire -> {
-                out.tag(ACQUIRE_LEASE);
-                out.text(acquire.name());
-                out.text(acquire.holder());
-                out.number(acquire.ttl().toNanos());
-                out.time(acquire.now());
+            case StoreCommand.AcquireLease acquire -> {
+                out.writeTag(ACQUIRE_LEASE);
+                out.writeString(acquire.name());
+                out.writeString(acquire.holder());
+                out.writeNumber(acquire.ttl().toNanos());
+                out.writeInstant(acquire.now());
             }
-            case Command.ReleaseLease release -> {
-                out.tag(RELEASE_LEASE);
-                out.text(release.name());
-                out.text(release.holder());
+            case StoreCommand.ReleaseLease release -> {
+                out.writeTag(RELEASE_LEASE);
+                out.writeString(release.name());
+                out.writeString(release.holder());
             }
-            case Command.BeginTerm begin -> {
-                out.tag(BEGIN_TERM);
-                out.number(begin.term().value());
+            case StoreCommand.BeginTerm begin -> {
+                out.writeTag(BEGIN_TERM);
+                out.writeNumber(begin.term().value());
             }
-            case Command.Configure configure -> {
-                out.tag(CONFIGURE);
-                limits(out, configure.limits());
+            case StoreCommand.Configure configure -> {
+                out.writeTag(CONFIGURE);
+                encodeLimits(out, configure.limits());
             }
-            case Command.ReportLevel report -> {
-                out.tag(REPORT_LEVEL);
-                out.text(report.node());
-                out.number(report.level().value());
+            case StoreCommand.ReportLevel report -> {
+                out.writeTag(REPORT_LEVEL);
+                out.writeString(report.node());
+                out.writeNumber(report.level().value());
             }
-            case Command.RaiseLevel raise -> {
-                out.tag(RAISE_LEVEL);
-                out.number(raise.level().value());
-                out.number(raise.nodes().size());
-                raise.nodes().forEach(out::text);
+            case StoreCommand.RaiseLevel raise -> {
+                out.writeTag(RAISE_LEVEL);
+                out.writeNumber(raise.level().value());
+                out.writeNumber(raise.nodes().size());
+                raise.nodes().forEach(out::writeString);
             }
-            case Command.OpenClient open -> {
-                out.tag(OPEN_CLIENT);
-                out.text(open.label());
+            case StoreCommand.OpenSession open -> {
+                out.writeTag(OPEN_SESSION);
+                out.writeString(open.label());
             }
         }
         return bytes.toByteArray();
@@ -101,165 +101,165 @@ public final class CommandCodec {
 
     /**
  * Decodes a log entry.
- * @throws FormatException if it is malformed or unknown to this version
+ * @throws StateFormatException if it is malformed or unknown to this version
  */
-    public static Request decode(byte[] bytes) {
+    public static CommandRequest decode(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
-        int format = in.tag();
+        int format = in.readTag();
         if (format != FORMAT) {
-            throw new FormatException(
+            throw new StateFormatException(
                     "a command has format " + format + ", this version reads " + FORMAT);
         }
-        RequestId id = new RequestId(in.client(), in.number());
-        int tag = in.tag();
-        Command command =
+        RequestId id = new RequestId(in.readClientName(), in.readLong());
+        int tag = in.readTag();
+        StoreCommand command =
                 switch (tag) {
-                    case TRANSACT -> transact(in);
-                    case COMMIT_PLAN -> new Command.CommitPlan(commit(in));
-                    case RAISE_EPOCH -> raise(in);
-                    case ACQUIRE_LEASE -> acquire(in);
-                    case RELEASE_LEASE -> new Command.ReleaseLease(in.text(), in.text());
-                    case BEGIN_TERM -> new Command.BeginTerm(new Term(in.number()));
-                    case CONFIGURE -> new Command.Configure(limits(in));
+                    case TRANSACT -> decodeTransact(in);
+                    case COMMIT_PLAN -> new StoreCommand.CommitPlan(decodeCommit(in));
+                    case RAISE_EPOCH -> decodeRaiseEpoch(in);
+                    case ACQUIRE_LEASE -> decodeAcquireLease(in);
+                    case RELEASE_LEASE -> new StoreCommand.ReleaseLease(in.readString(), in.readString());
+                    case BEGIN_TERM -> new StoreCommand.BeginTerm(new Term(in.readLong()));
+                    case CONFIGURE -> new StoreCommand.Configure(decodeLimits(in));
                     case REPORT_LEVEL ->
-                            new Command.ReportLevel(in.text(), new FeatureLevel(in.integer()));
-                    case RAISE_LEVEL -> raiseLevel(in);
-                    case OPEN_CLIENT -> new Command.OpenClient(in.text());
+                            new StoreCommand.ReportLevel(in.readString(), new FeatureLevel(in.readInt()));
+                    case RAISE_LEVEL -> decodeRaiseLevel(in);
+                    case OPEN_SESSION -> new StoreCommand.OpenSession(in.readString());
                     default ->
-                            throw new FormatException(
+                            throw new StateFormatException(
                                     "unknown command tag " + tag);
                 };
-        in.end();
-        return new Request(id, command);
+        in.expectEnd();
+        return new CommandRequest(id, command);
     }
 
-    private static void write(BinaryWriter out, Write write) {
+    private static void encodeWrite(BinaryWriter out, Write write) {
         switch (write) {
             case Write.Create create -> {
-                out.tag(CREATE);
-                out.key(create.key());
-                out.bytes(create.content().toBytes());
+                out.writeTag(CREATE);
+                out.writeKey(create.key());
+                out.writeBytes(create.content().toBytes());
             }
             case Write.Update update -> {
-                out.tag(UPDATE);
-                out.key(update.key());
-                out.bytes(update.content().toBytes());
-                out.optional(update.expected(), revision -> out.number(revision.value()));
+                out.writeTag(UPDATE);
+                out.writeKey(update.key());
+                out.writeBytes(update.content().toBytes());
+                out.writeOptional(update.expected(), revision -> out.writeNumber(revision.value()));
             }
             case Write.Delete delete -> {
-                out.tag(DELETE);
-                out.key(delete.key());
-                out.optional(delete.expected(), revision -> out.number(revision.value()));
+                out.writeTag(DELETE);
+                out.writeKey(delete.key());
+                out.writeOptional(delete.expected(), revision -> out.writeNumber(revision.value()));
             }
         }
     }
 
-    private static Command.Transact transact(BinaryReader in) {
-        int count = in.count();
+    private static StoreCommand.Transact decodeTransact(BinaryReader in) {
+        int count = in.readCount();
         if (count == 1) {
-            return new Command.Transact(List.of(write(in)));
+            return new StoreCommand.Transact(List.of(decodeWrite(in)));
         }
         List<Write> writes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            writes.add(write(in));
+            writes.add(decodeWrite(in));
         }
-        return new Command.Transact(writes);
+        return new StoreCommand.Transact(writes);
     }
 
-    private static Write write(BinaryReader in) {
-        int tag = in.tag();
+    private static Write decodeWrite(BinaryReader in) {
+        int tag = in.readTag();
         return switch (tag) {
-            case CREATE -> new Write.Create(in.key(), Document.packed(in.bytes()));
-            case UPDATE -> new Write.Update(in.key(), Document.packed(in.bytes()), revision(in));
-            case DELETE -> new Write.Delete(in.key(), revision(in));
-            default -> throw new FormatException("unknown write tag " + tag);
+            case CREATE -> new Write.Create(in.readKey(), Document.packed(in.readBytes()));
+            case UPDATE -> new Write.Update(in.readKey(), Document.packed(in.readBytes()), decodeOptionalRevision(in));
+            case DELETE -> new Write.Delete(in.readKey(), decodeOptionalRevision(in));
+            default -> throw new StateFormatException("unknown write tag " + tag);
         };
     }
 
-    private static Optional<Revision> revision(BinaryReader in) {
-        return in.optional(() -> new Revision(in.number()));
+    private static Optional<Revision> decodeOptionalRevision(BinaryReader in) {
+        return in.readOptional(() -> new Revision(in.readLong()));
     }
 
-    private static void commit(BinaryWriter out, PlanCommitter.Commit commit) {
-        out.key(commit.key());
-        out.bytes(commit.placement().toBytes());
-        out.optional(commit.expected(), revision -> out.number(revision.value()));
-        out.key(commit.workload());
-        out.number(commit.workloadRevision().value());
-        out.number(commit.term().value());
+    private static void encodeCommit(BinaryWriter out, PlanCommitter.Commit commit) {
+        out.writeKey(commit.key());
+        out.writeBytes(commit.placement().toBytes());
+        out.writeOptional(commit.expected(), revision -> out.writeNumber(revision.value()));
+        out.writeKey(commit.workload());
+        out.writeNumber(commit.workloadRevision().value());
+        out.writeNumber(commit.term().value());
     }
 
-    private static PlanCommitter.Commit commit(BinaryReader in) {
-        ResourceKey key = in.key();
-        Document placement = Document.packed(in.bytes());
-        Optional<Revision> expected = revision(in);
+    private static PlanCommitter.Commit decodeCommit(BinaryReader in) {
+        ResourceKey key = in.readKey();
+        Document placement = Document.packed(in.readBytes());
+        Optional<Revision> expected = decodeOptionalRevision(in);
         return new PlanCommitter.Commit(
                 key,
                 placement,
                 expected,
-                in.key(),
-                new Revision(in.number()),
-                new Term(in.number()));
+                in.readKey(),
+                new Revision(in.readLong()),
+                new Term(in.readLong()));
     }
 
-    private static void raise(BinaryWriter out, Command.RaiseEpoch raise) {
-        group(out, raise.group());
-        out.number(raise.expected().value());
-        out.text(raise.primary().value());
-        out.number(raise.floor().value());
-        out.text(raise.reason());
-        out.number(raise.term().value());
+    private static void encodeRaiseEpoch(BinaryWriter out, StoreCommand.RaiseEpoch raise) {
+        encodeGroup(out, raise.group());
+        out.writeNumber(raise.expected().value());
+        out.writeString(raise.primary().value());
+        out.writeNumber(raise.floor().value());
+        out.writeString(raise.reason());
+        out.writeNumber(raise.term().value());
     }
 
-    private static Command.RaiseEpoch raise(BinaryReader in) {
-        return new Command.RaiseEpoch(
-                group(in),
-                new Epoch(in.number()),
-                new ClusterName(in.text()),
-                new Generation(in.number()),
-                in.text(),
-                new Term(in.number()));
+    private static StoreCommand.RaiseEpoch decodeRaiseEpoch(BinaryReader in) {
+        return new StoreCommand.RaiseEpoch(
+                decodeGroup(in),
+                new Epoch(in.readLong()),
+                new ClusterName(in.readString()),
+                new Generation(in.readLong()),
+                in.readString(),
+                new Term(in.readLong()));
     }
 
-    private static Command.AcquireLease acquire(BinaryReader in) {
-        String name = in.text();
-        String holder = in.text();
-        Duration ttl = Duration.ofNanos(in.number());
-        Instant now = in.time();
-        return new Command.AcquireLease(name, holder, ttl, now);
+    private static StoreCommand.AcquireLease decodeAcquireLease(BinaryReader in) {
+        String name = in.readString();
+        String holder = in.readString();
+        Duration ttl = Duration.ofNanos(in.readLong());
+        Instant now = in.readInstant();
+        return new StoreCommand.AcquireLease(name, holder, ttl, now);
     }
 
     /**
  * Decodes a level change, and fails if this version does not support the level.
  */
-    private static Command.RaiseLevel raiseLevel(BinaryReader in) {
-        FeatureLevel level = new FeatureLevel(in.integer()).known();
-        int count = in.count();
+    private static StoreCommand.RaiseLevel decodeRaiseLevel(BinaryReader in) {
+        FeatureLevel level = new FeatureLevel(in.readInt()).requireSupported();
+        int count = in.readCount();
         List<String> nodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            nodes.add(in.text());
+            nodes.add(in.readString());
         }
-        return new Command.RaiseLevel(level, nodes);
+        return new StoreCommand.RaiseLevel(level, nodes);
     }
 
-    static void limits(BinaryWriter out, Limits limits) {
-        out.number(limits.historyChanges());
-        out.number(limits.historyBytes());
-        out.number(limits.requestsPerClient());
-        out.number(limits.clients());
+    static void encodeLimits(BinaryWriter out, RetentionLimits limits) {
+        out.writeNumber(limits.historyChanges());
+        out.writeNumber(limits.historyBytes());
+        out.writeNumber(limits.requestsPerClient());
+        out.writeNumber(limits.clients());
     }
 
-    static Limits limits(BinaryReader in) {
-        return new Limits(in.integer(), in.number(), in.integer(), in.integer());
+    static RetentionLimits decodeLimits(BinaryReader in) {
+        return new RetentionLimits(in.readInt(), in.readLong(), in.readInt(), in.readInt());
     }
 
-    static void group(BinaryWriter out, GroupName group) {
-        out.text(group.namespace().name());
-        out.text(group.application());
-        out.text(group.group());
+    static void encodeGroup(BinaryWriter out, GroupName group) {
+        out.writeString(group.namespace().name());
+        out.writeString(group.application());
+        out.writeString(group.group());
     }
 
-    static GroupName group(BinaryReader in) {
-        return new GroupName(Namespace.of(in.text()), in.text(), in.text());
+    static GroupName decodeGroup(BinaryReader in) {
+        return new GroupName(Namespace.of(in.readString()), in.readString(), in.readString());
     }
 }

@@ -2,12 +2,12 @@ package dev.portolan.control.state;
 
 /**
  * What the state machine does and which commands it knows, as a number that only rises. A level is
- * in force on all replicas from one entry of the log on, by {@link Command.RaiseLevel}, and not
+ * in force on all replicas from one entry of the log on, by {@link StoreCommand.RaiseLevel}, and not
  * before every node has reported that its version can do it. What a level brings:
  *
  * <ol>
  *   <li>everything that has no other number
- *   <li>a request counts only if its client was opened by {@link Command.OpenClient}, so that one
+ *   <li>a request counts only if its client was opened by {@link StoreCommand.OpenSession}, so that one
  *       whose client is forgotten can never take effect a second time
  *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
  *   <li>the watch history and the remembered results of requests are bounded by their size in
@@ -20,7 +20,7 @@ package dev.portolan.control.state;
  */
 public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel FIRST = new FeatureLevel(1);
-    public static final FeatureLevel OPENED_CLIENTS = new FeatureLevel(2);
+    public static final FeatureLevel CLIENT_SESSIONS = new FeatureLevel(2);
     public static final FeatureLevel PLACEMENT_QUOTAS = new FeatureLevel(3);
     public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
     public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
@@ -45,11 +45,11 @@ public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
 
     /**
  * Returns this level.
- * @throws FormatException if this version does not support it
+ * @throws StateFormatException if this version does not support it
  */
-    FeatureLevel known() {
+    FeatureLevel requireSupported() {
         if (!NEWEST.includes(this)) {
-            throw new FormatException(
+            throw new StateFormatException(
                     "the control cluster is at feature level " + value + ", but this version supports only up to " + NEWEST.value + ": start a newer version on this node");
         }
         return this;

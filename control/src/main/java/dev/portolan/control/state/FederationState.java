@@ -1,6 +1,6 @@
 package dev.portolan.control.state;
 
-import dev.portolan.model.control.LeaseBook.Lease;
+import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -9,7 +9,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 
 import java.util.ArrayList;
@@ -25,26 +25,26 @@ import java.util.TreeMap;
 public final class FederationState {
     private final Revision revision;
     private final Term term;
-    private final SortedTree<ResourceKey, StoredObject> objects;
-    private final History history;
-    private final Ledger ledger;
+    private final PersistentSortedMap<ResourceKey, StoredObject> objects;
+    private final WatchHistory history;
+    private final CapacityLedger ledger;
     private final StorageUsage usage;
-    private final SortedTree<GroupName, Grant> grants;
-    private final SortedTree<String, Lease> leases;
-    private final Requests requests;
-    private final Agreement agreement;
+    private final PersistentSortedMap<GroupName, Grant> grants;
+    private final PersistentSortedMap<String, Lease> leases;
+    private final ClientSessions sessions;
+    private final StateMachineConfig config;
 
     FederationState(
             Revision revision,
             Term term,
-            SortedTree<ResourceKey, StoredObject> objects,
-            History history,
-            Ledger ledger,
+            PersistentSortedMap<ResourceKey, StoredObject> objects,
+            WatchHistory history,
+            CapacityLedger ledger,
             StorageUsage usage,
-            SortedTree<GroupName, Grant> grants,
-            SortedTree<String, Lease> leases,
-            Requests requests,
-            Agreement agreement) {
+            PersistentSortedMap<GroupName, Grant> grants,
+            PersistentSortedMap<String, Lease> leases,
+            ClientSessions sessions,
+            StateMachineConfig config) {
         this.revision = revision;
         this.term = term;
         this.objects = objects;
@@ -53,107 +53,107 @@ public final class FederationState {
         this.usage = usage;
         this.grants = grants;
         this.leases = leases;
-        this.requests = requests;
-        this.agreement = agreement;
+        this.sessions = sessions;
+        this.config = config;
     }
 
     /**
  * Returns the initial state of a new log.
  */
     public static FederationState empty() {
-        return empty(Limits.INITIAL);
+        return empty(RetentionLimits.INITIAL);
     }
 
     /**
- * Returns an initial state with custom limits, for stores without replication. Replicas must change limits through {@link Command.Configure}.
+ * Returns an initial state with custom limits, for stores without replication. Replicas must change limits through {@link StoreCommand.Configure}.
  */
-    public static FederationState empty(Limits limits) {
+    public static FederationState empty(RetentionLimits limits) {
         return new FederationState(
                 Revision.ZERO,
                 new Term(0),
-                SortedTree.empty(),
-                History.EMPTY,
-                Ledger.EMPTY,
+                PersistentSortedMap.empty(),
+                WatchHistory.EMPTY,
+                CapacityLedger.EMPTY,
                 StorageUsage.EMPTY,
-                SortedTree.empty(),
-                SortedTree.empty(),
-                Requests.NONE,
-                Agreement.initial(limits));
+                PersistentSortedMap.empty(),
+                PersistentSortedMap.empty(),
+                ClientSessions.EMPTY,
+                StateMachineConfig.initial(limits));
     }
 
     /**
- * Applies a request at most once. A duplicate changes nothing and returns the cached result. A request outside the deduplication window is refused with {@link Result.Forgotten}.
+ * Applies a request at most once. A duplicate changes nothing and returns the cached result. A request outside the deduplication window is refused with {@link StoreResult.RequestExpired}.
  */
-    public Applied apply(Request request) {
-        if (request.command() instanceof Command.OpenClient open) {
-            return open(open);
+    public StateTransition apply(CommandRequest request) {
+        if (request.command() instanceof StoreCommand.OpenSession open) {
+            return openSession(open);
         }
-        Optional<Result> earlier = resultOf(request.id());
-        if (earlier.isPresent()) {
-            return new Applied(this, earlier.get(), List.of());
+        Optional<StoreResult> cachedResult = resultOf(request.id());
+        if (cachedResult.isPresent()) {
+            return new StateTransition(this, cachedResult.get(), List.of());
         }
-        Applied applied = apply(request.command());
-        FederationState next = applied.next();
-        return new Applied(
+        StateTransition transition = apply(request.command());
+        FederationState next = transition.next();
+        return new StateTransition(
                 next.with(
-                        next.requests.with(
-                                request.id(), applied.result(), next.limits(), next.level())),
-                applied.result(),
-                applied.events());
+                        next.sessions.with(
+                                request.id(), transition.result(), next.limits(), next.level())),
+                transition.result(),
+                transition.events());
     }
 
     /**
- * Advances to the term of the log entry, then applies its request like {@link #apply(Request)}.
+ * Advances to the term of the log entry, then applies its request like {@link #apply(CommandRequest)}.
  */
-    public Applied apply(Term leaderTerm, Request request) {
+    public StateTransition apply(Term leaderTerm, CommandRequest request) {
         return atTerm(leaderTerm).apply(request);
     }
 
     /**
  * Applies a command without deduplication. Refusals are results; no constructible command causes an exception.
  */
-    public Applied apply(Command command) {
+    public StateTransition apply(StoreCommand command) {
         return switch (command) {
-            case Command.Transact transact -> Transaction.apply(this, transact);
-            case Command.CommitPlan plan -> PlanCheck.apply(this, plan.commit());
-            case Command.RaiseEpoch raise -> EpochCheck.apply(this, raise);
-            case Command.AcquireLease acquire -> LeaseCheck.apply(this, acquire);
-            case Command.ReleaseLease release -> LeaseCheck.apply(this, release);
-            case Command.BeginTerm begin -> done(atTerm(begin.term()));
-            case Command.Configure configure -> done(within(configure.limits()));
-            case Command.ReportLevel report -> done(with(agreement.with(report)));
-            case Command.RaiseLevel raise -> done(with(agreement.with(raise)));
-            case Command.OpenClient open -> open(open);
+            case StoreCommand.Transact transact -> TransactionHandler.apply(this, transact);
+            case StoreCommand.CommitPlan plan -> PlanCommandHandler.apply(this, plan.commit());
+            case StoreCommand.RaiseEpoch raise -> EpochCommandHandler.apply(this, raise);
+            case StoreCommand.AcquireLease acquire -> LeaseCommandHandler.apply(this, acquire);
+            case StoreCommand.ReleaseLease release -> LeaseCommandHandler.apply(this, release);
+            case StoreCommand.BeginTerm begin -> done(atTerm(begin.term()));
+            case StoreCommand.Configure configure -> done(withLimits(configure.limits()));
+            case StoreCommand.ReportLevel report -> done(with(config.with(report)));
+            case StoreCommand.RaiseLevel raise -> done(with(config.with(raise)));
+            case StoreCommand.OpenSession open -> openSession(open);
         };
     }
 
     /**
- * Returns the cached result of an applied request, {@link Result.Forgotten} if it is outside the deduplication window, or empty if it is new.
+ * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is outside the deduplication window, or empty if it is new.
  */
-    public Optional<Result> resultOf(RequestId id) {
-        return requests.find(id, level().includes(FeatureLevel.OPENED_CLIENTS));
+    public Optional<StoreResult> resultOf(RequestId id) {
+        return sessions.find(id, level().includes(FeatureLevel.CLIENT_SESSIONS));
     }
 
-    public boolean knowsClient(String client) {
-        return requests.knows(client);
+    public boolean hasSession(String client) {
+        return sessions.contains(client);
     }
 
     /**
  * Returns the active feature level.
  */
     public FeatureLevel level() {
-        return agreement.level();
+        return config.level();
     }
 
     /**
  * Returns the highest feature level that a node has reported to support.
  */
-    public Optional<FeatureLevel> reportOf(String node) {
-        return agreement.reports().get(node);
+    public Optional<FeatureLevel> reportedLevel(String node) {
+        return config.reports().get(node);
     }
 
-    public Limits limits() {
-        return agreement.limits();
+    public RetentionLimits limits() {
+        return config.limits();
     }
 
     public Revision revision() {
@@ -175,40 +175,40 @@ public final class FederationState {
  * Returns the objects of a type in key order, from one namespace or, for {@link Namespace#NONE}, from all.
  */
     public List<StoredObject> list(ResourceType type, Namespace namespace) {
-        List<StoredObject> found = new ArrayList<>();
+        List<StoredObject> items = new ArrayList<>();
         objects.visitFrom(
                 new ResourceKey(type, namespace, ""),
                 (key, object) -> {
-                    boolean inside =
+                    boolean inRange =
                             key.type().equals(type)
                                     && (namespace.isNone() || key.namespace().equals(namespace));
-                    if (inside) {
-                        found.add(object);
+                    if (inRange) {
+                        items.add(object);
                     }
-                    return inside;
+                    return inRange;
                 });
-        return found;
+        return items;
     }
 
     /**
  * Lists objects as of a past revision by undoing later changes. Returns empty if the revision is compacted or in the future.
  */
     public Optional<List<StoredObject>> listAt(
-            ResourceType type, Namespace namespace, Revision past) {
-        if (!history.reaches(past) || past.isAfter(revision)) {
+            ResourceType type, Namespace namespace, Revision pastRevision) {
+        if (!history.covers(pastRevision) || pastRevision.isAfter(revision)) {
             return Optional.empty();
         }
-        TreeMap<ResourceKey, StoredObject> found = new TreeMap<>();
-        list(type, namespace).forEach(object -> found.put(object.key(), object));
-        for (WatchEvent event : history.after(past).reversed()) {
+        TreeMap<ResourceKey, StoredObject> items = new TreeMap<>();
+        list(type, namespace).forEach(object -> items.put(object.key(), object));
+        for (WatchEvent event : history.eventsAfter(pastRevision).reversed()) {
             ResourceKey key = event.object().key();
             if (key.type().equals(type)
                     && (namespace.isNone() || key.namespace().equals(namespace))) {
                 event.previous()
-                        .ifPresentOrElse(before -> found.put(key, before), () -> found.remove(key));
+                        .ifPresentOrElse(before -> items.put(key, before), () -> items.remove(key));
             }
         }
-        return Optional.of(List.copyOf(found.values()));
+        return Optional.of(List.copyOf(items.values()));
     }
 
     /**
@@ -232,14 +232,14 @@ public final class FederationState {
  * Returns all changes after {@code from}, or empty if some have been compacted.
  */
     public Optional<List<WatchEvent>> changesAfter(Revision from) {
-        return history.reaches(from) ? Optional.of(history.after(from)) : Optional.empty();
+        return history.covers(from) ? Optional.of(history.eventsAfter(from)) : Optional.empty();
     }
 
     /**
  * Returns the oldest revision from which a watch can start.
  */
-    public Revision floor() {
-        return history.floor();
+    public Revision compactedRevision() {
+        return history.compactedRevision();
     }
 
     /**
@@ -260,7 +260,7 @@ public final class FederationState {
         return objects.size();
     }
 
-    SortedTree<ResourceKey, StoredObject> objects() {
+    PersistentSortedMap<ResourceKey, StoredObject> objects() {
         return objects;
     }
 
@@ -268,124 +268,124 @@ public final class FederationState {
         return usage;
     }
 
-    History history() {
+    WatchHistory history() {
         return history;
     }
 
-    Ledger ledger() {
+    CapacityLedger ledger() {
         return ledger;
     }
 
-    SortedTree<GroupName, Grant> grants() {
+    PersistentSortedMap<GroupName, Grant> grants() {
         return grants;
     }
 
-    SortedTree<String, Lease> leases() {
+    PersistentSortedMap<String, Lease> leases() {
         return leases;
     }
 
-    Requests requests() {
-        return requests;
+    ClientSessions sessions() {
+        return sessions;
     }
 
-    Agreement agreement() {
-        return agreement;
+    StateMachineConfig config() {
+        return config;
     }
 
     /**
  * Creates or replaces an object at the next revision.
  * @param before the current version of the object, if any
  */
-    Change store(ResourceKey name, Optional<StoredObject> before, Document content) {
-        Revision now = revision.next();
+    Change put(ResourceKey requestedKey, Optional<StoredObject> before, Document content) {
+        Revision nextRevision = revision.next();
         // Share one key instance between all versions of an object.
-        ResourceKey key = before.map(StoredObject::key).orElse(name);
+        ResourceKey key = before.map(StoredObject::key).orElse(requestedKey);
         StoredObject after =
-                new StoredObject(key, before.map(StoredObject::created).orElse(now), now, content);
+                new StoredObject(key, before.map(StoredObject::created).orElse(nextRevision), nextRevision, content);
         WatchEvent event =
                 new WatchEvent(
                         before.isPresent() ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED,
-                        now,
+                        nextRevision,
                         after,
                         before);
         return new Change(
                 new FederationState(
-                        now,
+                        nextRevision,
                         term,
                         objects.put(key, after),
-                        history.with(event, agreement),
+                        history.append(event, config),
                         ledger.with(key, after),
                         usage.plus(key.namespace(), StorageUsage.Amount.growth(before, content)),
                         grants,
                         leases,
-                        requests,
-                        agreement),
+                        sessions,
+                        config),
                 event);
     }
 
     /**
  * Removes an object at the next revision.
  */
-    Change remove(StoredObject last) {
-        Revision now = revision.next();
-        WatchEvent event = new WatchEvent(WatchEvent.Type.DELETED, now, last, Optional.of(last));
+    Change remove(StoredObject object) {
+        Revision nextRevision = revision.next();
+        WatchEvent event = new WatchEvent(WatchEvent.Type.DELETED, nextRevision, object, Optional.of(object));
         return new Change(
                 new FederationState(
-                        now,
+                        nextRevision,
                         term,
-                        objects.remove(last.key()),
-                        history.with(event, agreement),
-                        ledger.with(last.key(), null),
-                        usage.without(last),
+                        objects.remove(object.key()),
+                        history.append(event, config),
+                        ledger.with(object.key(), null),
+                        usage.without(object),
                         grants,
                         leases,
-                        requests,
-                        agreement),
+                        sessions,
+                        config),
                 event);
     }
 
     /**
  * Returns this state with its term raised to {@code leaderTerm}. The term never decreases.
  */
-    FederationState atTerm(Term seen) {
-        return seen.compareTo(term) <= 0
+    FederationState atTerm(Term leaderTerm) {
+        return leaderTerm.compareTo(term) <= 0
                 ? this
-                : with(seen, history, grants, leases, requests, agreement);
+                : with(leaderTerm, history, grants, leases, sessions, config);
     }
 
     FederationState with(Grant grant) {
-        return with(term, history, grants.put(grant.group(), grant), leases, requests, agreement);
+        return with(term, history, grants.put(grant.group(), grant), leases, sessions, config);
     }
 
-    FederationState with(SortedTree<String, Lease> changedLeases) {
-        return with(term, history, grants, changedLeases, requests, agreement);
+    FederationState with(PersistentSortedMap<String, Lease> changedLeases) {
+        return with(term, history, grants, changedLeases, sessions, config);
     }
 
-    private FederationState with(Requests remembered) {
-        return with(term, history, grants, leases, remembered, agreement);
+    private FederationState with(ClientSessions newSessions) {
+        return with(term, history, grants, leases, newSessions, config);
     }
 
-    private FederationState with(Agreement agreed) {
-        return with(term, history, grants, leases, requests, agreed);
+    private FederationState with(StateMachineConfig newConfig) {
+        return with(term, history, grants, leases, sessions, newConfig);
     }
 
-    private FederationState within(Limits limits) {
+    private FederationState withLimits(RetentionLimits limits) {
         return with(
                 term,
-                history.within(limits),
+                history.trimTo(limits),
                 grants,
                 leases,
-                requests.within(limits),
-                agreement.with(limits));
+                sessions.trimTo(limits),
+                config.with(limits));
     }
 
     private FederationState with(
             Term nextTerm,
-            History nextHistory,
-            SortedTree<GroupName, Grant> nextGrants,
-            SortedTree<String, Lease> nextLeases,
-            Requests nextRequests,
-            Agreement nextAgreement) {
+            WatchHistory nextHistory,
+            PersistentSortedMap<GroupName, Grant> nextGrants,
+            PersistentSortedMap<String, Lease> nextLeases,
+            ClientSessions nextSessions,
+            StateMachineConfig nextConfig) {
         return new FederationState(
                 revision,
                 nextTerm,
@@ -395,20 +395,20 @@ public final class FederationState {
                 usage,
                 nextGrants,
                 nextLeases,
-                nextRequests,
-                nextAgreement);
+                nextSessions,
+                nextConfig);
     }
 
-    private Applied open(Command.OpenClient open) {
-        if (!level().includes(open.needs())) {
-            return new Applied(this, new Result.NotYet(open.needs()), List.of());
+    private StateTransition openSession(StoreCommand.OpenSession open) {
+        if (!level().includes(open.requiredLevel())) {
+            return new StateTransition(this, new StoreResult.LevelTooLow(open.requiredLevel()), List.of());
         }
-        Requests after = requests.open(open.label(), limits());
-        return new Applied(with(after), new Result.Opened(after.newest()), List.of());
+        ClientSessions after = sessions.open(open.label(), limits());
+        return new StateTransition(with(after), new StoreResult.SessionOpened(after.mostRecentName()), List.of());
     }
 
-    private static Applied done(FederationState next) {
-        return new Applied(next, Result.DONE, List.of());
+    private static StateTransition done(FederationState next) {
+        return new StateTransition(next, StoreResult.DONE, List.of());
     }
 
     /**

@@ -1,10 +1,10 @@
 package dev.portolan.control.state;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.LeaseBook.Lease;
+import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.PlanCommitter.Excess;
-import dev.portolan.model.placement.PlanCommitter.Shortage;
+import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
+import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.policy.HardLimit;
 import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.resource.Namespace;
@@ -12,8 +12,8 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.EpochBook;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 
 import java.util.ArrayList;
@@ -31,13 +31,13 @@ final class ResultCodec {
     private static final int COMMITTED = 5;
     private static final int REFUSED = 6;
     private static final int STALE = 7;
-    private static final int RAISED = 8;
-    private static final int NOT_RAISED = 9;
+    private static final int EPOCH_RAISED = 8;
+    private static final int EPOCH_REFUSED = 9;
     private static final int LEASED = 10;
     private static final int DONE = 11;
-    private static final int FORGOTTEN = 12;
-    private static final int OPENED = 13;
-    private static final int NOT_YET = 14;
+    private static final int REQUEST_EXPIRED = 12;
+    private static final int SESSION_OPENED = 13;
+    private static final int LEVEL_TOO_LOW = 14;
     private static final int OVER_QUOTA = 15;
 
     private ResultCodec() {}
@@ -45,11 +45,11 @@ final class ResultCodec {
     /**
  * Returns the object versions that a snapshot must include for this result.
  */
-    static List<StoredObject> objects(Result result) {
-        if (!(result instanceof Result.Wrote wrote)) {
+    static List<StoredObject> referencedObjects(StoreResult result) {
+        if (!(result instanceof StoreResult.WriteResult writeResult)) {
             return List.of();
         }
-        return switch (wrote.outcome()) {
+        return switch (writeResult.outcome()) {
             case WriteOutcome.Written written -> written.objects();
             case WriteOutcome.AlreadyExists exists -> List.of(exists.existing());
             case WriteOutcome.NotFound missing -> List.of();
@@ -57,119 +57,119 @@ final class ResultCodec {
         };
     }
 
-    static void write(BinaryWriter out, Result result) {
+    static void write(BinaryWriter out, StoreResult result) {
         switch (result) {
-            case Result.Wrote wrote -> write(out, wrote.outcome());
-            case Result.Planned planned -> write(out, planned.outcome());
-            case Result.Epochs epochs -> write(out, epochs.outcome());
-            case Result.Leased leased -> {
-                out.tag(LEASED);
-                write(out, leased.lease());
+            case StoreResult.WriteResult writeResult -> write(out, writeResult.outcome());
+            case StoreResult.PlanResult planResult -> write(out, planResult.outcome());
+            case StoreResult.EpochResult epochResult -> write(out, epochResult.outcome());
+            case StoreResult.LeaseResult leaseResult -> {
+                out.writeTag(LEASED);
+                write(out, leaseResult.lease());
             }
-            case Result.Done done -> out.tag(DONE);
-            case Result.Forgotten forgotten -> {
-                out.tag(FORGOTTEN);
-                out.text(forgotten.id().client());
-                out.number(forgotten.id().sequence());
+            case StoreResult.Done done -> out.writeTag(DONE);
+            case StoreResult.RequestExpired requestExpired -> {
+                out.writeTag(REQUEST_EXPIRED);
+                out.writeString(requestExpired.id().client());
+                out.writeNumber(requestExpired.id().sequence());
             }
-            case Result.Opened opened -> {
-                out.tag(OPENED);
-                out.text(opened.client());
+            case StoreResult.SessionOpened opened -> {
+                out.writeTag(SESSION_OPENED);
+                out.writeString(opened.client());
             }
-            case Result.NotYet notYet -> {
-                out.tag(NOT_YET);
-                out.number(notYet.needed().value());
+            case StoreResult.LevelTooLow levelTooLow -> {
+                out.writeTag(LEVEL_TOO_LOW);
+                out.writeNumber(levelTooLow.requiredLevel().value());
             }
         }
     }
 
-    static Result read(BinaryReader in, Function<Revision, StoredObject> objects) {
-        int tag = in.tag();
+    static StoreResult read(BinaryReader in, Function<Revision, StoredObject> objectByRevision) {
+        int tag = in.readTag();
         return switch (tag) {
             case WRITTEN -> {
-                Revision revision = new Revision(in.number());
-                int count = in.count();
+                Revision revision = new Revision(in.readLong());
+                int count = in.readCount();
                 List<StoredObject> written = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    written.add(objects.apply(new Revision(in.number())));
+                    written.add(objectByRevision.apply(new Revision(in.readLong())));
                 }
-                yield new Result.Wrote(new WriteOutcome.Written(revision, written));
+                yield new StoreResult.WriteResult(new WriteOutcome.Written(revision, written));
             }
             case ALREADY_EXISTS ->
-                    new Result.Wrote(
+                    new StoreResult.WriteResult(
                             new WriteOutcome.AlreadyExists(
-                                    objects.apply(new Revision(in.number()))));
-            case NOT_FOUND -> new Result.Wrote(new WriteOutcome.NotFound(in.key()));
+                                    objectByRevision.apply(new Revision(in.readLong()))));
+            case NOT_FOUND -> new StoreResult.WriteResult(new WriteOutcome.NotFound(in.readKey()));
             case CONFLICT ->
-                    new Result.Wrote(
+                    new StoreResult.WriteResult(
                             new WriteOutcome.Conflict(
-                                    objects.apply(new Revision(in.number())),
-                                    new Revision(in.number())));
+                                    objectByRevision.apply(new Revision(in.readLong())),
+                                    new Revision(in.readLong())));
             case COMMITTED ->
-                    new Result.Planned(new PlanCommitter.Committed(new Revision(in.number())));
-            case REFUSED -> new Result.Planned(new PlanCommitter.Refused(shortages(in)));
-            case OVER_QUOTA -> new Result.Planned(new PlanCommitter.OverQuota(excesses(in)));
-            case STALE -> new Result.Planned(new PlanCommitter.Stale(in.text()));
-            case RAISED -> new Result.Epochs(new EpochBook.Raised(grant(in)));
-            case NOT_RAISED ->
-                    new Result.Epochs(
-                            new EpochBook.Refused(in.optional(() -> grant(in)), in.text()));
-            case LEASED -> new Result.Leased(lease(in));
-            case DONE -> Result.DONE;
-            case FORGOTTEN -> new Result.Forgotten(new RequestId(in.text(), in.number()));
-            case OPENED -> new Result.Opened(in.text());
-            case NOT_YET -> new Result.NotYet(new FeatureLevel(in.integer()));
-            default -> throw new FormatException("unknown result tag " + tag);
+                    new StoreResult.PlanResult(new PlanCommitter.Committed(new Revision(in.readLong())));
+            case REFUSED -> new StoreResult.PlanResult(new PlanCommitter.Refused(readShortages(in)));
+            case OVER_QUOTA -> new StoreResult.PlanResult(new PlanCommitter.OverQuota(readExcesses(in)));
+            case STALE -> new StoreResult.PlanResult(new PlanCommitter.Stale(in.readString()));
+            case EPOCH_RAISED -> new StoreResult.EpochResult(new EpochStore.Raised(readGrant(in)));
+            case EPOCH_REFUSED ->
+                    new StoreResult.EpochResult(
+                            new EpochStore.Refused(in.readOptional(() -> readGrant(in)), in.readString()));
+            case LEASED -> new StoreResult.LeaseResult(readLease(in));
+            case DONE -> StoreResult.DONE;
+            case REQUEST_EXPIRED -> new StoreResult.RequestExpired(new RequestId(in.readString(), in.readLong()));
+            case SESSION_OPENED -> new StoreResult.SessionOpened(in.readString());
+            case LEVEL_TOO_LOW -> new StoreResult.LevelTooLow(new FeatureLevel(in.readInt()));
+            default -> throw new StateFormatException("unknown result tag " + tag);
         };
     }
 
     static void write(BinaryWriter out, Grant grant) {
-        CommandCodec.group(out, grant.group());
-        out.number(grant.epoch().value());
-        out.text(grant.primary().value());
-        out.number(grant.floor().value());
-        out.text(grant.reason());
+        CommandCodec.encodeGroup(out, grant.group());
+        out.writeNumber(grant.epoch().value());
+        out.writeString(grant.primary().value());
+        out.writeNumber(grant.floor().value());
+        out.writeString(grant.reason());
     }
 
-    static Grant grant(BinaryReader in) {
+    static Grant readGrant(BinaryReader in) {
         return new Grant(
-                CommandCodec.group(in),
-                new Epoch(in.number()),
-                new ClusterName(in.text()),
-                new Generation(in.number()),
-                in.text());
+                CommandCodec.decodeGroup(in),
+                new Epoch(in.readLong()),
+                new ClusterName(in.readString()),
+                new Generation(in.readLong()),
+                in.readString());
     }
 
     static void write(BinaryWriter out, Lease lease) {
-        out.text(lease.name());
-        out.text(lease.holder());
-        out.time(lease.expires());
+        out.writeString(lease.name());
+        out.writeString(lease.holder());
+        out.writeInstant(lease.expires());
     }
 
-    static Lease lease(BinaryReader in) {
-        return new Lease(in.text(), in.text(), in.time());
+    static Lease readLease(BinaryReader in) {
+        return new Lease(in.readString(), in.readString(), in.readInstant());
     }
 
     private static void write(BinaryWriter out, WriteOutcome outcome) {
         switch (outcome) {
             case WriteOutcome.Written written -> {
-                out.tag(WRITTEN);
-                out.number(written.revision().value());
-                out.number(written.objects().size());
-                written.objects().forEach(object -> out.number(object.revision().value()));
+                out.writeTag(WRITTEN);
+                out.writeNumber(written.revision().value());
+                out.writeNumber(written.objects().size());
+                written.objects().forEach(object -> out.writeNumber(object.revision().value()));
             }
             case WriteOutcome.AlreadyExists exists -> {
-                out.tag(ALREADY_EXISTS);
-                out.number(exists.existing().revision().value());
+                out.writeTag(ALREADY_EXISTS);
+                out.writeNumber(exists.existing().revision().value());
             }
             case WriteOutcome.NotFound missing -> {
-                out.tag(NOT_FOUND);
-                out.key(missing.key());
+                out.writeTag(NOT_FOUND);
+                out.writeKey(missing.key());
             }
             case WriteOutcome.Conflict conflict -> {
-                out.tag(CONFLICT);
-                out.number(conflict.actual().revision().value());
-                out.number(conflict.expected().value());
+                out.writeTag(CONFLICT);
+                out.writeNumber(conflict.actual().revision().value());
+                out.writeNumber(conflict.expected().value());
             }
         }
     }
@@ -177,82 +177,82 @@ final class ResultCodec {
     private static void write(BinaryWriter out, PlanCommitter.Outcome outcome) {
         switch (outcome) {
             case PlanCommitter.Committed committed -> {
-                out.tag(COMMITTED);
-                out.number(committed.revision().value());
+                out.writeTag(COMMITTED);
+                out.writeNumber(committed.revision().value());
             }
             case PlanCommitter.Refused refused -> {
-                out.tag(REFUSED);
-                out.number(refused.shortages().size());
+                out.writeTag(REFUSED);
+                out.writeNumber(refused.shortages().size());
                 refused.shortages()
                         .forEach(shortage -> {
-                            out.text(shortage.cluster().value());
-                            out.text(shortage.resource());
-                            out.amounts(shortage.asked());
-                            out.amounts(shortage.free());
+                            out.writeString(shortage.cluster().value());
+                            out.writeString(shortage.resource());
+                            out.writeResources(shortage.requested());
+                            out.writeResources(shortage.free());
                         });
             }
-            case PlanCommitter.OverQuota over -> {
-                out.tag(OVER_QUOTA);
-                out.number(over.excesses().size());
-                over.excesses().forEach(excess -> write(out, excess));
+            case PlanCommitter.OverQuota overQuota -> {
+                out.writeTag(OVER_QUOTA);
+                out.writeNumber(overQuota.violations().size());
+                overQuota.violations().forEach(quotaViolation -> write(out, quotaViolation));
             }
             case PlanCommitter.Stale stale -> {
-                out.tag(STALE);
-                out.text(stale.what());
+                out.writeTag(STALE);
+                out.writeString(stale.message());
             }
         }
     }
 
-    private static void write(BinaryWriter out, EpochBook.Outcome outcome) {
+    private static void write(BinaryWriter out, EpochStore.Outcome outcome) {
         switch (outcome) {
-            case EpochBook.Raised raised -> {
-                out.tag(RAISED);
+            case EpochStore.Raised raised -> {
+                out.writeTag(EPOCH_RAISED);
                 write(out, raised.grant());
             }
-            case EpochBook.Refused refused -> {
-                out.tag(NOT_RAISED);
-                out.optional(refused.inForce(), grant -> write(out, grant));
-                out.text(refused.why());
+            case EpochStore.Refused refused -> {
+                out.writeTag(EPOCH_REFUSED);
+                out.writeOptional(refused.current(), grant -> write(out, grant));
+                out.writeString(refused.message());
             }
         }
     }
 
-    private static void write(BinaryWriter out, Excess excess) {
-        QuotaLimit limit = excess.limit();
-        out.text(limit.namespace().name());
-        out.text(limit.quota());
-        out.optional(limit.cluster(), cluster -> out.text(cluster.value()));
-        out.text(limit.hard().name());
-        out.number(limit.hard().amount());
-        out.number(limit.used());
-        out.number(limit.own());
-        out.amounts(excess.asked());
+    private static void write(BinaryWriter out, QuotaViolation quotaViolation) {
+        QuotaLimit limit = quotaViolation.limit();
+        out.writeString(limit.namespace().name());
+        out.writeString(limit.quota());
+        out.writeOptional(limit.cluster(), cluster -> out.writeString(cluster.value()));
+        out.writeString(limit.hard().name());
+        out.writeNumber(limit.hard().amount());
+        out.writeNumber(limit.used());
+        out.writeNumber(limit.usedByPlacement());
+        out.writeResources(quotaViolation.requested());
     }
 
-    private static List<Excess> excesses(BinaryReader in) {
-        int count = in.count();
-        List<Excess> excesses = new ArrayList<>();
+    private static List<QuotaViolation> readExcesses(BinaryReader in) {
+        int count = in.readCount();
+        List<QuotaViolation> excesses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             QuotaLimit limit =
                     new QuotaLimit(
-                            Namespace.of(in.text()),
-                            in.text(),
-                            in.optional(() -> new ClusterName(in.text())),
-                            new HardLimit(in.text(), in.number()),
-                            in.number(),
-                            in.number());
-            excesses.add(new Excess(limit, in.amounts()));
+                            Namespace.of(in.readString()),
+                            in.readString(),
+                            in.readOptional(() -> new ClusterName(in.readString())),
+                            new HardLimit(in.readString(), in.readLong()),
+                            in.readLong(),
+                            in.readLong());
+            excesses.add(new QuotaViolation(limit, in.readResources()));
         }
         return excesses;
     }
 
-    private static List<Shortage> shortages(BinaryReader in) {
-        int count = in.count();
-        List<Shortage> shortages = new ArrayList<>();
+    private static List<CapacityShortage> readShortages(BinaryReader in) {
+        int count = in.readCount();
+        List<CapacityShortage> shortages = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             shortages.add(
-                    new Shortage(
-                            new ClusterName(in.text()), in.text(), in.amounts(), in.amounts()));
+                    new CapacityShortage(
+                            new ClusterName(in.readString()), in.readString(), in.readResources(), in.readResources()));
         }
         return shortages;
     }

@@ -1,13 +1,13 @@
 package dev.portolan.control.state;
 
-import dev.portolan.model.control.LeaseBook.Lease;
+import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 
 import java.io.ByteArrayOutputStream;
@@ -47,25 +47,25 @@ public final class SnapshotCodec {
  */
     public static void write(FederationState state, OutputStream target) {
         BinaryWriter out = new BinaryWriter(target);
-        out.tag(FORMAT);
-        writeAgreement(out, state.agreement());
-        out.number(state.revision().value());
-        out.number(state.term().value());
-        out.number(state.floor().value());
+        out.writeTag(FORMAT);
+        writeConfig(out, state.config());
+        out.writeNumber(state.revision().value());
+        out.writeNumber(state.term().value());
+        out.writeNumber(state.compactedRevision().value());
         writeVersions(out, state);
-        out.number(state.objects().size());
-        state.objects().values().forEach(object -> out.number(object.revision().value()));
+        out.writeNumber(state.objects().size());
+        state.objects().values().forEach(object -> out.writeNumber(object.revision().value()));
         writeHistory(out, state.history().events());
-        out.number(state.grants().size());
+        out.writeNumber(state.grants().size());
         state.grants().values().forEach(grant -> ResultCodec.write(out, grant));
-        out.number(state.leases().size());
+        out.writeNumber(state.leases().size());
         state.leases().values().forEach(lease -> ResultCodec.write(out, lease));
-        writeRequests(out, state.requests());
+        writeSessions(out, state.sessions());
     }
 
     /**
  * Decodes a state.
- * @throws FormatException if the data is malformed or in an unsupported format
+ * @throws StateFormatException if the data is malformed or in an unsupported format
  */
     public static FederationState decode(byte[] bytes) {
         return read(new BinaryReader(bytes));
@@ -73,7 +73,7 @@ public final class SnapshotCodec {
 
     /**
  * Reads a state from a stream.
- * @throws FormatException if the data is malformed or in an unsupported format
+ * @throws StateFormatException if the data is malformed or in an unsupported format
  * @throws java.io.UncheckedIOException if reading fails
  */
     public static FederationState read(InputStream source) {
@@ -81,9 +81,9 @@ public final class SnapshotCodec {
     }
 
     private static FederationState read(BinaryReader in) {
-        int format = in.tag();
+        int format = in.readTag();
         if (format < FORMAT_1 || format > FORMAT) {
-            throw new FormatException(
+            throw new StateFormatException(
                     "a snapshot has format "
                             + format
                             + ", this version reads "
@@ -91,22 +91,22 @@ public final class SnapshotCodec {
                             + " to "
                             + FORMAT);
         }
-        Agreement agreement =
-                format == FORMAT_1 ? Agreement.initial(Limits.INITIAL) : readAgreement(in);
-        Revision revision = new Revision(in.number());
-        Term term = new Term(in.number());
-        Revision floor = new Revision(in.number());
+        StateMachineConfig config =
+                format == FORMAT_1 ? StateMachineConfig.initial(RetentionLimits.INITIAL) : readConfig(in);
+        Revision revision = new Revision(in.readLong());
+        Term term = new Term(in.readLong());
+        Revision compactedRevision = new Revision(in.readLong());
         Map<Revision, StoredObject> versions = readVersions(in);
-        SortedTree<ResourceKey, StoredObject> objects = readObjects(in, versions);
-        Ledger ledger = Ledger.EMPTY;
+        PersistentSortedMap<ResourceKey, StoredObject> objects = readObjects(in, versions);
+        CapacityLedger ledger = CapacityLedger.EMPTY;
         for (StoredObject object : objects.values()) {
             ledger = ledger.with(object.key(), object);
         }
-        History history = readHistory(in, versions, floor, agreement.limits());
-        SortedTree<GroupName, Grant> grants = readGrants(in);
-        SortedTree<String, Lease> leases = readLeases(in);
-        Requests requests = readRequests(in, versions, format);
-        in.end();
+        WatchHistory history = readHistory(in, versions, compactedRevision, config.limits());
+        PersistentSortedMap<GroupName, Grant> grants = readGrants(in);
+        PersistentSortedMap<String, Lease> leases = readLeases(in);
+        ClientSessions sessions = readSessions(in, versions, format);
+        in.expectEnd();
         return new FederationState(
                 revision,
                 term,
@@ -116,34 +116,34 @@ public final class SnapshotCodec {
                 StorageUsage.of(objects.values()),
                 grants,
                 leases,
-                requests,
-                agreement);
+                sessions,
+                config);
     }
 
-    private static void writeAgreement(BinaryWriter out, Agreement agreement) {
-        out.number(agreement.level().value());
-        CommandCodec.limits(out, agreement.limits());
-        out.number(agreement.reports().size());
-        agreement
+    private static void writeConfig(BinaryWriter out, StateMachineConfig config) {
+        out.writeNumber(config.level().value());
+        CommandCodec.encodeLimits(out, config.limits());
+        out.writeNumber(config.reports().size());
+        config
                 .reports()
                 .visitFrom(
                         "",
                         (node, level) -> {
-                            out.text(node);
-                            out.number(level.value());
+                            out.writeString(node);
+                            out.writeNumber(level.value());
                             return true;
                         });
     }
 
-    private static Agreement readAgreement(BinaryReader in) {
-        FeatureLevel level = new FeatureLevel(in.integer()).known();
-        Limits limits = CommandCodec.limits(in);
-        SortedTree<String, FeatureLevel> reports = SortedTree.empty();
-        int count = in.count();
+    private static StateMachineConfig readConfig(BinaryReader in) {
+        FeatureLevel level = new FeatureLevel(in.readInt()).requireSupported();
+        RetentionLimits limits = CommandCodec.decodeLimits(in);
+        PersistentSortedMap<String, FeatureLevel> reports = PersistentSortedMap.empty();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            reports = reports.put(in.text(), new FeatureLevel(in.integer()));
+            reports = reports.put(in.readString(), new FeatureLevel(in.readInt()));
         }
-        return new Agreement(level, reports, limits);
+        return new StateMachineConfig(level, reports, limits);
     }
 
     private static void writeVersions(BinaryWriter out, FederationState state) {
@@ -153,150 +153,150 @@ public final class SnapshotCodec {
             versions.put(event.object().revision(), event.object());
             event.previous().ifPresent(object -> versions.put(object.revision(), object));
         }
-        for (Requests.Client client : state.requests().clients().values()) {
-            for (Result result : client.results().values()) {
-                ResultCodec.objects(result)
+        for (ClientSessions.Session session : state.sessions().clients().values()) {
+            for (StoreResult result : session.results().values()) {
+                ResultCodec.referencedObjects(result)
                         .forEach(object -> versions.put(object.revision(), object));
             }
         }
-        out.number(versions.size());
+        out.writeNumber(versions.size());
         versions.values()
                 .forEach(object -> {
-                    out.key(object.key());
-                    out.number(object.created().value());
-                    out.number(object.revision().value());
-                    out.bytes(object.content().toBytes());
+                    out.writeKey(object.key());
+                    out.writeNumber(object.created().value());
+                    out.writeNumber(object.revision().value());
+                    out.writeBytes(object.content().toBytes());
                 });
     }
 
     private static Map<Revision, StoredObject> readVersions(BinaryReader in) {
         Map<Revision, StoredObject> versions = new HashMap<>();
-        int count = in.count();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
             StoredObject object =
                     new StoredObject(
-                            in.key(),
-                            new Revision(in.number()),
-                            new Revision(in.number()),
-                            Document.packed(in.bytes()));
+                            in.readKey(),
+                            new Revision(in.readLong()),
+                            new Revision(in.readLong()),
+                            Document.packed(in.readBytes()));
             versions.put(object.revision(), object);
         }
         return versions;
     }
 
-    private static SortedTree<ResourceKey, StoredObject> readObjects(
+    private static PersistentSortedMap<ResourceKey, StoredObject> readObjects(
             BinaryReader in, Map<Revision, StoredObject> versions) {
         List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>();
-        int count = in.count();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            StoredObject object = version(versions, new Revision(in.number()));
+            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
             objects.add(Map.entry(object.key(), object));
         }
         try {
-            return SortedTree.ofAscending(objects);
+            return PersistentSortedMap.ofAscending(objects);
         } catch (IllegalArgumentException e) {
-            throw new FormatException("the snapshot's objects are not sorted by key", e);
+            throw new StateFormatException("the snapshot's objects are not sorted by key", e);
         }
     }
 
     private static void writeHistory(BinaryWriter out, List<WatchEvent> events) {
-        out.number(events.size());
+        out.writeNumber(events.size());
         events.forEach(event -> {
-            out.tag(tag(event.type()));
-            out.number(event.revision().value());
-            out.number(event.object().revision().value());
-            out.optional(event.previous(), object -> out.number(object.revision().value()));
+            out.writeTag(tag(event.type()));
+            out.writeNumber(event.revision().value());
+            out.writeNumber(event.object().revision().value());
+            out.writeOptional(event.previous(), object -> out.writeNumber(object.revision().value()));
         });
     }
 
-    private static History readHistory(
-            BinaryReader in, Map<Revision, StoredObject> versions, Revision floor, Limits limits) {
-        History history = History.at(floor);
-        int count = in.count();
+    private static WatchHistory readHistory(
+            BinaryReader in, Map<Revision, StoredObject> versions, Revision compactedRevision, RetentionLimits limits) {
+        WatchHistory history = WatchHistory.startingAt(compactedRevision);
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            WatchEvent.Type type = eventType(in.tag());
-            Revision revision = new Revision(in.number());
-            StoredObject object = version(versions, new Revision(in.number()));
+            WatchEvent.Type type = eventType(in.readTag());
+            Revision revision = new Revision(in.readLong());
+            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
             Optional<StoredObject> previous =
-                    in.optional(() -> version(versions, new Revision(in.number())));
-            history = history.with(new WatchEvent(type, revision, object, previous), limits);
+                    in.readOptional(() -> requireVersion(versions, new Revision(in.readLong())));
+            history = history.append(new WatchEvent(type, revision, object, previous), limits);
         }
         return history;
     }
 
-    private static SortedTree<GroupName, Grant> readGrants(BinaryReader in) {
-        SortedTree<GroupName, Grant> grants = SortedTree.empty();
-        int count = in.count();
+    private static PersistentSortedMap<GroupName, Grant> readGrants(BinaryReader in) {
+        PersistentSortedMap<GroupName, Grant> grants = PersistentSortedMap.empty();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            Grant grant = ResultCodec.grant(in);
+            Grant grant = ResultCodec.readGrant(in);
             grants = grants.put(grant.group(), grant);
         }
         return grants;
     }
 
-    private static SortedTree<String, Lease> readLeases(BinaryReader in) {
-        SortedTree<String, Lease> leases = SortedTree.empty();
-        int count = in.count();
+    private static PersistentSortedMap<String, Lease> readLeases(BinaryReader in) {
+        PersistentSortedMap<String, Lease> leases = PersistentSortedMap.empty();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            Lease lease = ResultCodec.lease(in);
+            Lease lease = ResultCodec.readLease(in);
             leases = leases.put(lease.name(), lease);
         }
         return leases;
     }
 
-    private static void writeRequests(BinaryWriter out, Requests requests) {
-        out.number(requests.tick());
-        out.number(requests.opened());
-        out.number(requests.clients().size());
-        requests.clients()
+    private static void writeSessions(BinaryWriter out, ClientSessions sessions) {
+        out.writeNumber(sessions.tick());
+        out.writeNumber(sessions.openedCount());
+        out.writeNumber(sessions.clients().size());
+        sessions.clients()
                 .values()
-                .forEach(client -> {
-                    out.text(client.name());
-                    out.number(client.heard());
-                    out.number(client.highest());
-                    out.number(client.floor());
-                    out.number(client.results().size());
-                    client.results()
+                .forEach(session -> {
+                    out.writeString(session.name());
+                    out.writeNumber(session.lastUsedTick());
+                    out.writeNumber(session.highestSequence());
+                    out.writeNumber(session.evictedSequence());
+                    out.writeNumber(session.results().size());
+                    session.results()
                             .visitAfter(
                                     0,
                                     (result, sequence) -> {
-                                        out.number(sequence);
+                                        out.writeNumber(sequence);
                                         ResultCodec.write(out, result);
                                     });
                 });
     }
 
-    private static Requests readRequests(
+    private static ClientSessions readSessions(
             BinaryReader in, Map<Revision, StoredObject> versions, int format) {
-        long tick = in.number();
-        long opened = format == FORMAT_1 ? 0 : in.number();
-        SortedTree<String, Requests.Client> clients = SortedTree.empty();
-        int count = in.count();
+        long tick = in.readLong();
+        long openedCount = format == FORMAT_1 ? 0 : in.readLong();
+        PersistentSortedMap<String, ClientSessions.Session> clients = PersistentSortedMap.empty();
+        int count = in.readCount();
         for (int i = 0; i < count; i++) {
-            String name = in.text();
-            long heard = in.number();
-            long highest = in.number();
-            long floor =
+            String name = in.readString();
+            long lastUsedTick = in.readLong();
+            long highestSequence = in.readLong();
+            long evictedSequence =
                     format == FORMAT_1
-                            ? Math.max(0, highest - Limits.INITIAL.requestsPerClient())
-                            : in.number();
-            Timeline<Result> results = Timeline.empty();
-            int known = in.count();
-            for (int j = 0; j < known; j++) {
+                            ? Math.max(0, highestSequence - RetentionLimits.INITIAL.requestsPerClient())
+                            : in.readLong();
+            SequenceWindow<StoreResult> results = SequenceWindow.empty();
+            int resultCount = in.readCount();
+            for (int j = 0; j < resultCount; j++) {
                 results =
                         results.with(
-                                in.number(),
-                                ResultCodec.read(in, revision -> version(versions, revision)));
+                                in.readLong(),
+                                ResultCodec.read(in, revision -> requireVersion(versions, revision)));
             }
-            clients = clients.put(name, new Requests.Client(name, heard, highest, floor, results));
+            clients = clients.put(name, new ClientSessions.Session(name, lastUsedTick, highestSequence, evictedSequence, results));
         }
-        return new Requests(clients, tick, opened);
+        return new ClientSessions(clients, tick, openedCount);
     }
 
-    private static StoredObject version(Map<Revision, StoredObject> versions, Revision revision) {
+    private static StoredObject requireVersion(Map<Revision, StoredObject> versions, Revision revision) {
         StoredObject object = versions.get(revision);
         if (object == null) {
-            throw new FormatException(
+            throw new StateFormatException(
                     "the snapshot refers to a missing object at revision " + revision);
         }
         return object;
@@ -315,7 +315,7 @@ public final class SnapshotCodec {
             case 1 -> WatchEvent.Type.ADDED;
             case 2 -> WatchEvent.Type.MODIFIED;
             case 3 -> WatchEvent.Type.DELETED;
-            default -> throw new FormatException("unknown watch event tag " + tag);
+            default -> throw new StateFormatException("unknown watch event tag " + tag);
         };
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Immutable.
  */
 public final class StorageUsage {
-    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, SortedTree.empty());
+    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty());
 
     /** The memory of an object's key and of its entries in the store's and the loops' indexes. */
     private static final int BYTES_PER_OBJECT = 512;
@@ -42,9 +42,9 @@ public final class StorageUsage {
     }
 
     private final Amount total;
-    private final SortedTree<Namespace, Amount> byNamespace;
+    private final PersistentSortedMap<Namespace, Amount> byNamespace;
 
-    private StorageUsage(Amount total, SortedTree<Namespace, Amount> byNamespace) {
+    private StorageUsage(Amount total, PersistentSortedMap<Namespace, Amount> byNamespace) {
         this.total = total;
         this.byNamespace = byNamespace;
     }

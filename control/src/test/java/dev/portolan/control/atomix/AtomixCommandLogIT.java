@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.log.ReplicatedState;
-import dev.portolan.control.peer.TestAuthority;
-import dev.portolan.control.raft.Timing;
+import dev.portolan.control.log.StateMachine;
+import dev.portolan.control.peer.TestPeerAuthority;
+import dev.portolan.control.raft.RaftTiming;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
@@ -30,47 +30,47 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 class AtomixCommandLogIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration COMPACTION = Duration.ofSeconds(60);
-    private static final int SEGMENT = 4 * 1024 * 1024;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration COMPACTION_TIMEOUT = Duration.ofSeconds(60);
+    private static final int SEGMENT_BYTES = 4 * 1024 * 1024;
 
-    private static final TestAuthority AUTHORITY = new TestAuthority("CN=test");
+    private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=test");
 
     @TempDir Path directory;
 
-    private final List<String> fatal = new CopyOnWriteArrayList<>();
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
     private final int port = freePort();
 
     @Test
     void restartsFromASnapshotAfterItsJournalWasCompacted() throws Exception {
-        Digests before = new Digests();
+        HashRecordingState before = new HashRecordingState();
         try (AtomixCommandLog log = start(before)) {
             for (int i = 0; i < 12; i++) {
-                log.propose(command(i), PATIENCE);
+                log.propose(command(i), TIMEOUT);
             }
             log.compact();
             Awaitility.await()
-                    .atMost(COMPACTION)
+                    .atMost(COMPACTION_TIMEOUT)
                     .until(() -> !segments().contains("control-1.log"));
-            log.propose(command(99), PATIENCE);
+            log.propose(command(99), TIMEOUT);
         }
 
-        Digests after = new Digests();
+        HashRecordingState after = new HashRecordingState();
         try (AtomixCommandLog log = start(after)) {
-            log.readIndex(PATIENCE);
-            assertThat(after.seen()).isEqualTo(before.seen());
+            log.readIndex(TIMEOUT);
+            assertThat(after.hashes()).isEqualTo(before.hashes());
             assertThat(after.restored).isTrue();
-            log.propose(command(100), PATIENCE);
-            assertThat(after.seen()).hasSize(14);
+            log.propose(command(100), TIMEOUT);
+            assertThat(after.hashes()).hasSize(14);
         }
-        assertThat(fatal).isEmpty();
+        assertThat(fatalErrors).isEmpty();
     }
 
     @Test
     void stopsTheProcessWhenACommandCannotBeApplied() {
         try (AtomixCommandLog log =
                 start(
-                        new Digests() {
+                        new HashRecordingState() {
                             @Override
                             public synchronized void apply(
                                     LogIndex index, Term term, byte[] command) {
@@ -80,29 +80,29 @@ class AtomixCommandLogIT {
             assertThatThrownBy(() -> log.propose(command(1), Duration.ofSeconds(3)))
                     .isInstanceOf(RuntimeException.class);
         }
-        assertThat(fatal).anySatisfy(what -> assertThat(what).contains("could not be applied"));
+        assertThat(fatalErrors).anySatisfy(message -> assertThat(message).contains("could not be applied"));
     }
 
     @Test
-    void refusesADirectoryOfOtherPeers() {
-        start(new Digests()).close();
+    void refusesDirectoryCreatedWithDifferentPeers() {
+        start(new HashRecordingState()).close();
         NodeAddress self = new NodeAddress(new NodeName("a"), "127.0.0.1", port);
         NodeAddress other = new NodeAddress(new NodeName("b"), "127.0.0.1", freePort());
 
         assertThatThrownBy(() ->
                         AtomixCommandLog.start(
                                 options(List.of(self, other)),
-                                new Digests(),
-                                (what, cause) -> fatal.add(what)))
+                                new HashRecordingState(),
+                                (message, cause) -> fatalErrors.add(message)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("belongs to a control cluster of [a]");
     }
 
     @Test
-    void refusesALogWhoseEndIsLostAndLeavesItAsItIs() throws Exception {
-        try (AtomixCommandLog log = start(new Digests())) {
+    void refusesJournalWithLostEntriesWithoutModifyingIt() throws Exception {
+        try (AtomixCommandLog log = start(new HashRecordingState())) {
             for (int i = 0; i < 3; i++) {
-                log.propose(command(i), PATIENCE);
+                log.propose(command(i), TIMEOUT);
             }
         }
         Path journal = directory.resolve("raft").resolve("control-1.log");
@@ -110,18 +110,18 @@ class AtomixCommandLogIT {
         bytes[2 * 1024 * 1024] ^= 1;
         Files.write(journal, bytes);
 
-        assertThatThrownBy(() -> start(new Digests()))
+        assertThatThrownBy(() -> start(new HashRecordingState()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("this node has confirmed entries up to")
                 .hasMessageContaining("remove this node");
         assertThat(Files.readAllBytes(journal)).isEqualTo(bytes);
     }
 
-    private AtomixCommandLog start(ReplicatedState state) {
+    private AtomixCommandLog start(StateMachine state) {
         return AtomixCommandLog.start(
                 options(List.of(new NodeAddress(new NodeName("a"), "127.0.0.1", port))),
                 state,
-                (what, cause) -> fatal.add(what + ": " + cause));
+                (message, cause) -> fatalErrors.add(message + ": " + cause));
     }
 
     private AtomixOptions options(List<NodeAddress> peers) {
@@ -130,9 +130,9 @@ class AtomixCommandLogIT {
                 new NodeName("a"),
                 peers,
                 directory,
-                new Timing(Duration.ofMillis(200), Duration.ofMillis(50)),
-                SEGMENT,
-                Optional.of(AUTHORITY.of("test", "a")));
+                new RaftTiming(Duration.ofMillis(200), Duration.ofMillis(50)),
+                SEGMENT_BYTES,
+                Optional.of(AUTHORITY.sourceFor("test", "a")));
     }
 
     private List<String> segments() throws IOException {
@@ -160,35 +160,35 @@ class AtomixCommandLogIT {
     /**
  * A state machine that records the hash of each applied command.
  */
-    private static class Digests implements ReplicatedState {
-        private final List<Integer> seen = new ArrayList<>();
+    private static class HashRecordingState implements StateMachine {
+        private final List<Integer> hashes = new ArrayList<>();
         private volatile boolean restored;
 
         @Override
         public synchronized void apply(LogIndex index, Term term, byte[] command) {
-            seen.add(Arrays.hashCode(command));
+            hashes.add(Arrays.hashCode(command));
         }
 
         @Override
         public synchronized byte[] snapshot(LogIndex index) {
-            ByteBuffer bytes = ByteBuffer.allocate(seen.size() * Integer.BYTES);
-            seen.forEach(bytes::putInt);
+            ByteBuffer bytes = ByteBuffer.allocate(hashes.size() * Integer.BYTES);
+            hashes.forEach(bytes::putInt);
             return bytes.array();
         }
 
         @Override
         public synchronized LogIndex restore(LogIndex index, byte[] snapshot) {
             restored = true;
-            seen.clear();
+            hashes.clear();
             ByteBuffer bytes = ByteBuffer.wrap(snapshot);
             while (bytes.hasRemaining()) {
-                seen.add(bytes.getInt());
+                hashes.add(bytes.getInt());
             }
             return index;
         }
 
-        synchronized List<Integer> seen() {
-            return List.copyOf(seen);
+        synchronized List<Integer> hashes() {
+            return List.copyOf(hashes);
         }
     }
 }

@@ -10,73 +10,73 @@ import java.util.List;
 
 class FsyncGuardTest {
     private final FakeJournal journal = new FakeJournal();
-    private final List<Long> confirmed = new ArrayList<>();
-    private final List<String> fatal = new ArrayList<>();
+    private final List<Long> durableIndexes = new ArrayList<>();
+    private final List<String> fatalErrors = new ArrayList<>();
     private final FsyncGuard guard =
-            new FsyncGuard(journal, confirmed::add, (what, cause) -> fatal.add(what));
+            new FsyncGuard(journal, durableIndexes::add, (message, cause) -> fatalErrors.add(message));
 
     @Test
-    void forcesBeforeAnswersAreCountedAndOnceForAllPeers() {
-        journal.last = 7;
-        guard.beforeCount(1, 7);
-        guard.beforeCount(1, 7);
+    void leaderSyncsOnceForAllFollowersBeforeCommit() {
+        journal.lastIndex = 7;
+        guard.syncBeforeCommit(1, 7);
+        guard.syncBeforeCommit(1, 7);
 
-        assertThat(journal.forced).containsExactly(7L);
-        assertThat(confirmed).containsExactly(7L);
-        assertThat(guard.forced()).isEqualTo(1);
+        assertThat(journal.syncedIndexes).containsExactly(7L);
+        assertThat(durableIndexes).containsExactly(7L);
+        assertThat(guard.fsyncCount()).isEqualTo(1);
     }
 
     @Test
-    void forcesAgainInANewTermBecauseTheLogMayHaveBeenCut() {
-        journal.last = 7;
-        guard.beforeCount(1, 7);
-        journal.last = 5;
-        guard.beforeCount(2, 5);
+    void syncsAgainInNewTermBecauseLogMayBeTruncated() {
+        journal.lastIndex = 7;
+        guard.syncBeforeCommit(1, 7);
+        journal.lastIndex = 5;
+        guard.syncBeforeCommit(2, 5);
 
-        assertThat(journal.forced).containsExactly(7L, 5L);
+        assertThat(journal.syncedIndexes).containsExactly(7L, 5L);
     }
 
     @Test
-    void alwaysForcesBeforeAFollowerConfirms() {
-        journal.last = 7;
-        guard.beforeConfirm(1);
-        guard.beforeConfirm(1);
+    void followerAlwaysSyncsBeforeAcknowledging() {
+        journal.lastIndex = 7;
+        guard.syncBeforeAck(1);
+        guard.syncBeforeAck(1);
 
-        assertThat(journal.forced).hasSize(2);
+        assertThat(journal.syncedIndexes).hasSize(2);
     }
 
     @Test
-    void coversAllEntriesAppendedSoFarByOneFsync() {
-        journal.last = 9;
-        guard.appended();
-        guard.beforeApply(1, 4);
-        guard.beforeApply(1, 9);
-        guard.beforeApply(1, 10);
+    void oneFsyncCoversAllAppendedEntries() {
+        journal.lastIndex = 9;
+        guard.onAppended();
+        guard.syncBeforeApply(1, 4);
+        guard.syncBeforeApply(1, 9);
+        guard.syncBeforeApply(1, 10);
 
-        assertThat(journal.forced).hasSize(2);
-        assertThat(confirmed)
+        assertThat(journal.syncedIndexes).hasSize(2);
+        assertThat(durableIndexes)
                 .as("only applied indexes are reported, since later entries may be truncated")
                 .containsExactly(4L, 10L);
     }
 
     @Test
-    void stopsTheProcessWhenTheDiskRefuses() {
+    void stopsProcessWhenFsyncFails() {
         journal.broken = true;
 
-        assertThatThrownBy(() -> guard.beforeConfirm(1)).isInstanceOf(IllegalStateException.class);
-        assertThat(fatal).hasSize(1);
-        assertThat(confirmed).isEmpty();
-        assertThat(guard.covers(1, 0)).isFalse();
+        assertThatThrownBy(() -> guard.syncBeforeAck(1)).isInstanceOf(IllegalStateException.class);
+        assertThat(fatalErrors).hasSize(1);
+        assertThat(durableIndexes).isEmpty();
+        assertThat(guard.isDurable(1, 0)).isFalse();
     }
 
-    private static final class FakeJournal implements FsyncGuard.Journal {
-        private final List<Long> forced = new ArrayList<>();
-        private long last;
+    private static final class FakeJournal implements FsyncGuard.SyncableJournal {
+        private final List<Long> syncedIndexes = new ArrayList<>();
+        private long lastIndex;
         private boolean broken;
 
         @Override
         public long lastIndex() {
-            return last;
+            return lastIndex;
         }
 
         @Override
@@ -84,7 +84,7 @@ class FsyncGuardTest {
             if (broken) {
                 throw new IllegalStateException("input/output error");
             }
-            forced.add(last);
+            syncedIndexes.add(lastIndex);
         }
     }
 }

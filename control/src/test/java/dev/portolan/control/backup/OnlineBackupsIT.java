@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.ControlNode;
-import dev.portolan.control.LocalCluster;
-import dev.portolan.control.peer.TestAuthority;
+import dev.portolan.control.LocalControlCluster;
+import dev.portolan.control.peer.TestPeerAuthority;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -33,67 +33,67 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Timeout(120)
 class OnlineBackupsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final TestAuthority AUTHORITY = new TestAuthority("CN=backups");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=backups");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final AtomicInteger acknowledged = new AtomicInteger();
-    private final AtomicBoolean enough = new AtomicBoolean();
+    private final AtomicBoolean stopWriting = new AtomicBoolean();
 
     @Test
-    void isOnePointOfTheLogWhileWritesGoOn() throws Exception {
-        try (LocalCluster cluster = start(1)) {
+    void backupIsConsistentUnderConcurrentWrites() throws Exception {
+        try (LocalControlCluster cluster = start(1)) {
             ControlNode node = cluster.nodes().getFirst();
             for (String name : List.of("first", "second", "left", "right")) {
-                node.store().write(List.of(Write.create(key(name), number(0))));
+                node.store().write(List.of(Write.create(key(name), configMapWith(0))));
             }
-            Thread writer = Thread.ofVirtual().start(() -> write(node));
+            Thread writer = Thread.ofVirtual().start(() -> writeUntilStopped(node));
             for (int i = 0; i < 10; i++) {
                 int before = acknowledged.get();
-                Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.get() > before + 5);
-                int known = acknowledged.get();
-                FederationState copy = backup(node, "backup-" + i);
+                Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.get() > before + 5);
+                int lastAcknowledged = acknowledged.get();
+                FederationState backedUp = backup(node, "backup-" + i);
 
-                int first = numberOf(copy, "first");
-                assertThat(first).as("value acknowledged before the backup started").isGreaterThanOrEqualTo(known);
-                assertThat(numberOf(copy, "second")).isBetween(first - 1, first);
-                assertThat(numberOf(copy, "left")).isEqualTo(numberOf(copy, "right"));
+                int first = numberOf(backedUp, "first");
+                assertThat(first).as("value acknowledged before the backup started").isGreaterThanOrEqualTo(lastAcknowledged);
+                assertThat(numberOf(backedUp, "second")).isBetween(first - 1, first);
+                assertThat(numberOf(backedUp, "left")).isEqualTo(numberOf(backedUp, "right"));
             }
-            enough.set(true);
-            assertThat(writer.join(PATIENCE)).isTrue();
+            stopWriting.set(true);
+            assertThat(writer.join(TIMEOUT)).isTrue();
         }
     }
 
     @Test
-    void everyNodeGivesWhatAnyOtherHasAcknowledged() {
-        try (LocalCluster cluster = start(3)) {
+    void backupFromAnyNodeIsLinearizableAndNeedsQuorum() {
+        try (LocalControlCluster cluster = start(3)) {
             for (int i = 0; i < 30; i++) {
-                ControlNode written = cluster.nodes().get(i % 3);
-                written.store().write(List.of(Write.create(key("c" + i), number(i))));
-                FederationState copy = backup(cluster.nodes().get((i + 1) % 3), "backup-" + i);
+                ControlNode writerNode = cluster.nodes().get(i % 3);
+                writerNode.store().write(List.of(Write.create(key("c" + i), configMapWith(i))));
+                FederationState backedUp = backup(cluster.nodes().get((i + 1) % 3), "backup-" + i);
 
-                assertThat(numberOf(copy, "c" + i)).isEqualTo(i);
+                assertThat(numberOf(backedUp, "c" + i)).isEqualTo(i);
             }
             cluster.stop(cluster.nodes().getFirst().options().nodeId());
             cluster.stop(cluster.nodes().getFirst().options().nodeId());
-            ControlNode alone = cluster.nodes().getFirst();
-            ByteArrayOutputStream nothing = new ByteArrayOutputStream();
+            ControlNode survivor = cluster.nodes().getFirst();
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
 
-            assertThatThrownBy(() -> alone.backups().write(nothing))
+            assertThatThrownBy(() -> survivor.backupSource().write(output))
                     .isInstanceOfSatisfying(
                             StoreException.class,
                             e ->
                                     assertThat(e.reason())
                                             .isEqualTo(StoreException.Reason.UNAVAILABLE));
-            assertThat(nothing.size()).isZero();
+            assertThat(output.size()).isZero();
         }
     }
 
     /**
  * Updates "first" and then "second" to test ordering, and "left" and "right" in one transaction to test atomicity.
  */
-    private void write(ControlNode node) {
-        for (int i = 1; !enough.get(); i++) {
+    private void writeUntilStopped(ControlNode node) {
+        for (int i = 1; !stopWriting.get(); i++) {
             update(node, i, "first");
             acknowledged.set(i);
             update(node, i, "second");
@@ -107,34 +107,34 @@ class OnlineBackupsIT {
                         List.of(names).stream()
                                 .<Write>map(name ->
                                         new Write.Update(
-                                                key(name), number(number), Optional.empty()))
+                                                key(name), configMapWith(number), Optional.empty()))
                                 .toList());
     }
 
     private FederationState backup(ControlNode node, String name) {
-        Path file = folder.resolve(name);
-        BackupLabel label = BackupFile.write(file, node.backups()::write);
-        Backup read = BackupFile.read(file);
+        Path file = directory.resolve(name);
+        BackupMetadata metadata = BackupFile.write(file, node.backupSource()::write);
+        Backup loaded = BackupFile.read(file);
 
-        assertThat(label.complete()).isTrue();
-        assertThat(label.unconfirmed()).isZero();
-        assertThat(label.cluster()).isEqualTo("local");
-        return read.state();
+        assertThat(metadata.complete()).isTrue();
+        assertThat(metadata.possiblyUncommittedEntries()).isZero();
+        assertThat(metadata.cluster()).isEqualTo("local");
+        return loaded.state();
     }
 
-    private LocalCluster start(int size) {
-        LocalCluster cluster =
-                LocalCluster.start(
+    private LocalControlCluster start(int size) {
+        LocalControlCluster cluster =
+                LocalControlCluster.start(
                         size,
-                        folder.resolve("nodes"),
+                        directory.resolve("nodes"),
                         InstantSource.system(),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
+                        (message, cause) -> {
+                            throw new AssertionError(message, cause);
                         },
                         options ->
                                 options.withCredentials(
-                                        AUTHORITY.of(options.cluster(), options.nodeId().value())));
-        cluster.awaitReady(PATIENCE);
+                                        AUTHORITY.sourceFor(options.cluster(), options.nodeId().value())));
+        cluster.awaitReady(TIMEOUT);
         return cluster;
     }
 
@@ -142,7 +142,7 @@ class OnlineBackupsIT {
         return state.get(key(name)).orElseThrow().content().at("data", "n").asInt();
     }
 
-    private static Document number(int number) {
+    private static Document configMapWith(int number) {
         return Document.parse("{\"data\": {\"n\": \"" + number + "\"}}");
     }
 

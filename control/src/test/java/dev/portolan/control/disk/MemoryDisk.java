@@ -19,20 +19,20 @@ public final class MemoryDisk implements Disk {
     /**
  * Smaller than a real sector, so that even small files tear at many offsets.
  */
-    public static final int SECTOR = 32;
+    public static final int SECTOR_BYTES = 32;
 
-    private final TreeMap<String, Node> now = new TreeMap<>();
-    private final List<TreeMap<String, Node>> since = new ArrayList<>();
-    private TreeMap<String, Node> forced = new TreeMap<>();
-    private int stepsLeft = Integer.MAX_VALUE;
-    private @Nullable String failure;
-    private int steps;
+    private final TreeMap<String, Inode> files = new TreeMap<>();
+    private final List<TreeMap<String, Inode>> unsynced = new ArrayList<>();
+    private TreeMap<String, Inode> synced = new TreeMap<>();
+    private int operationsLeft = Integer.MAX_VALUE;
+    private @Nullable String failureMessage;
+    private int operationCount;
     private Runnable beforeWrite = () -> {};
 
     /**
  * Thrown by the operation during which the power fails.
  */
-    public static final class PowerCut extends RuntimeException {
+    public static final class PowerLossException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
@@ -50,38 +50,38 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    private static final class Node {
+    private static final class Inode {
         private byte[] content;
-        private byte[] forced;
-        private final List<Write> since = new ArrayList<>();
+        private byte[] synced;
+        private final List<Write> unsynced = new ArrayList<>();
 
-        private Node(byte[] forced) {
-            this.content = forced.clone();
-            this.forced = forced;
+        private Inode(byte[] synced) {
+            this.content = synced.clone();
+            this.synced = synced;
         }
     }
 
     /**
  * Lets {@code count} more mutating operations succeed, then simulates a power loss.
  */
-    public void cutAfter(int count) {
-        stepsLeft = count;
-        failure = null;
+    public void losePowerAfter(int count) {
+        operationsLeft = count;
+        failureMessage = null;
     }
 
     /**
  * Lets {@code count} more mutating operations succeed, then fails each one with {@code message}.
  */
     public void failAfter(int count, String message) {
-        stepsLeft = count;
-        failure = message;
+        operationsLeft = count;
+        failureMessage = message;
     }
 
     /**
  * Returns the number of mutating operations so far.
  */
-    public int steps() {
-        return steps;
+    public int operationCount() {
+        return operationCount;
     }
 
     public void beforeEveryWrite(Runnable action) {
@@ -91,112 +91,112 @@ public final class MemoryDisk implements Disk {
     /**
  * Returns the disk after a power loss that discards all unsynced data.
  */
-    public MemoryDisk rolledBack() {
-        MemoryDisk next = new MemoryDisk();
-        forced.forEach((name, node) -> next.now.put(name, new Node(node.forced.clone())));
-        next.forced = new TreeMap<>(next.now);
-        return next;
+    public MemoryDisk withOnlySyncedData() {
+        MemoryDisk result = new MemoryDisk();
+        synced.forEach((name, inode) -> result.files.put(name, new Inode(inode.synced.clone())));
+        result.synced = new TreeMap<>(result.files);
+        return result;
     }
 
     /**
  * Returns the disk after a power loss that discards a random part of the unsynced data.
  */
-    public MemoryDisk restarted(Random random) {
-        int pick = random.nextInt(since.size() + 1);
-        TreeMap<String, Node> names = pick == 0 ? forced : since.get(pick - 1);
-        MemoryDisk next = new MemoryDisk();
-        names.forEach((name, node) -> next.now.put(name, new Node(left(node, random))));
-        next.forced = new TreeMap<>(next.now);
-        return next;
+    public MemoryDisk afterPowerLoss(Random random) {
+        int pick = random.nextInt(unsynced.size() + 1);
+        TreeMap<String, Inode> names = pick == 0 ? synced : unsynced.get(pick - 1);
+        MemoryDisk result = new MemoryDisk();
+        names.forEach((name, inode) -> result.files.put(name, new Inode(survivingContent(inode, random))));
+        result.synced = new TreeMap<>(result.files);
+        return result;
     }
 
     /**
  * Returns a copy that keeps unsynced writes, as the page cache does when only the process dies.
  */
-    public MemoryDisk copied() {
-        MemoryDisk next = new MemoryDisk();
-        now.forEach((name, node) -> {
-            Node copy = new Node(node.forced);
-            copy.content = node.content.clone();
-            copy.since.addAll(node.since);
-            next.now.put(name, copy);
+    public MemoryDisk afterProcessCrash() {
+        MemoryDisk result = new MemoryDisk();
+        files.forEach((name, inode) -> {
+            Inode copy = new Inode(inode.synced);
+            copy.content = inode.content.clone();
+            copy.unsynced.addAll(inode.unsynced);
+            result.files.put(name, copy);
         });
-        next.forced = new TreeMap<>(next.now);
-        return next;
+        result.synced = new TreeMap<>(result.files);
+        return result;
     }
 
-    private static byte[] left(Node node, Random random) {
-        int size = node.forced.length;
-        for (Write write : node.since.subList(0, random.nextInt(node.since.size() + 1))) {
+    private static byte[] survivingContent(Inode inode, Random random) {
+        int size = inode.synced.length;
+        for (Write write : inode.unsynced.subList(0, random.nextInt(inode.unsynced.size() + 1))) {
             size = Math.max(size, write.end());
         }
-        byte[] left = Arrays.copyOf(node.forced, size);
-        boolean isMuchLeft = random.nextBoolean();
-        for (int at = 0; at < size; at += SECTOR) {
-            int end = Math.min(at + SECTOR, size);
-            for (Write write : node.since) {
-                int from = Math.max(at, write.position);
+        byte[] surviving = Arrays.copyOf(inode.synced, size);
+        boolean keepsMostWrites = random.nextBoolean();
+        for (int offset = 0; offset < size; offset += SECTOR_BYTES) {
+            int end = Math.min(offset + SECTOR_BYTES, size);
+            for (Write write : inode.unsynced) {
+                int from = Math.max(offset, write.position);
                 int to = Math.min(end, write.end());
                 if (from < to) {
-                    if (random.nextInt(8) == 0 || (!isMuchLeft && random.nextBoolean())) {
+                    if (random.nextInt(8) == 0 || (!keepsMostWrites && random.nextBoolean())) {
                         break;
                     }
-                    System.arraycopy(write.bytes, from - write.position, left, from, to - from);
+                    System.arraycopy(write.bytes, from - write.position, surviving, from, to - from);
                 }
             }
         }
-        return left;
+        return surviving;
     }
 
     @Override
-    public synchronized List<String> names() {
-        return List.copyOf(now.keySet());
+    public synchronized List<String> listFiles() {
+        return List.copyOf(files.keySet());
     }
 
     @Override
     public synchronized DiskFile create(String name) throws IOException {
-        step();
-        Node node = new Node(new byte[0]);
-        now.put(name, node);
-        renamed();
-        return new OpenFile(node);
+        beginOperation();
+        Inode inode = new Inode(new byte[0]);
+        files.put(name, inode);
+        recordDirectoryChange();
+        return new OpenFile(inode);
     }
 
     @Override
     public synchronized DiskFile open(String name) throws IOException {
-        Node node = now.get(name);
-        if (node == null) {
+        Inode inode = files.get(name);
+        if (inode == null) {
             throw new NoSuchFileException(name);
         }
-        return new OpenFile(node);
+        return new OpenFile(inode);
     }
 
     @Override
     public synchronized void rename(String from, String to) throws IOException {
-        step();
-        Node node = now.remove(from);
-        if (node != null) {
-            now.put(to, node);
+        beginOperation();
+        Inode inode = files.remove(from);
+        if (inode != null) {
+            files.put(to, inode);
         }
-        renamed();
+        recordDirectoryChange();
     }
 
     @Override
     public synchronized void delete(String name) throws IOException {
-        step();
-        now.remove(name);
-        renamed();
+        beginOperation();
+        files.remove(name);
+        recordDirectoryChange();
     }
 
     @Override
-    public synchronized void forceNames() throws IOException {
-        step();
-        forced = new TreeMap<>(now);
-        since.clear();
+    public synchronized void syncDirectory() throws IOException {
+        beginOperation();
+        synced = new TreeMap<>(files);
+        unsynced.clear();
     }
 
     @Override
-    public long free() {
+    public long freeBytes() {
         return 3 * 1024 * 1024;
     }
 
@@ -208,7 +208,7 @@ public final class MemoryDisk implements Disk {
     /**
  * Corrupts one bit of a file.
  */
-    public void flip(String name, int bit) {
+    public void flipBit(String name, int bit) {
         byte[] content = content(name);
         content[bit / 8] ^= (byte) (1 << bit % 8);
     }
@@ -217,67 +217,67 @@ public final class MemoryDisk implements Disk {
  * Returns a file's backing array, which the test may modify.
  */
     public byte[] content(String name) {
-        Node node = now.get(name);
-        return node == null ? new byte[0] : node.content;
+        Inode inode = files.get(name);
+        return inode == null ? new byte[0] : inode.content;
     }
 
-    private void renamed() {
-        since.add(new TreeMap<>(now));
+    private void recordDirectoryChange() {
+        unsynced.add(new TreeMap<>(files));
     }
 
-    private void step() throws IOException {
-        if (stepsLeft == 0) {
-            if (failure != null) {
-                throw new IOException(failure);
+    private void beginOperation() throws IOException {
+        if (operationsLeft == 0) {
+            if (failureMessage != null) {
+                throw new IOException(failureMessage);
             }
-            throw new PowerCut();
+            throw new PowerLossException();
         }
-        stepsLeft--;
-        steps++;
+        operationsLeft--;
+        operationCount++;
     }
 
     private final class OpenFile implements DiskFile {
-        private final Node node;
+        private final Inode inode;
 
-        private OpenFile(Node node) {
-            this.node = node;
+        private OpenFile(Inode inode) {
+            this.inode = inode;
         }
 
         @Override
         public long size() {
-            return node.content.length;
+            return inode.content.length;
         }
 
         @Override
         public void write(ByteBuffer bytes, long position) throws IOException {
             beforeWrite.run();
             synchronized (MemoryDisk.this) {
-                step();
-                byte[] part = new byte[bytes.remaining()];
-                bytes.get(part);
-                Write write = new Write((int) position, part);
-                if (write.end() > node.content.length) {
-                    node.content = Arrays.copyOf(node.content, write.end());
+                beginOperation();
+                byte[] data = new byte[bytes.remaining()];
+                bytes.get(data);
+                Write write = new Write((int) position, data);
+                if (write.end() > inode.content.length) {
+                    inode.content = Arrays.copyOf(inode.content, write.end());
                 }
-                System.arraycopy(part, 0, node.content, write.position, part.length);
-                node.since.add(write);
+                System.arraycopy(data, 0, inode.content, write.position, data.length);
+                inode.unsynced.add(write);
             }
         }
 
         @Override
         public void read(ByteBuffer target, long position) throws IOException {
-            if (position + target.remaining() > node.content.length) {
+            if (position + target.remaining() > inode.content.length) {
                 throw new EOFException();
             }
-            target.put(node.content, (int) position, target.remaining());
+            target.put(inode.content, (int) position, target.remaining());
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             synchronized (MemoryDisk.this) {
-                step();
-                node.forced = node.content.clone();
-                node.since.clear();
+                beginOperation();
+                inode.synced = inode.content.clone();
+                inode.unsynced.clear();
             }
         }
 

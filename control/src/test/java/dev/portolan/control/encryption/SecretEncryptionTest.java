@@ -3,14 +3,14 @@ package dev.portolan.control.encryption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.MemoryStore;
-import dev.portolan.control.log.LeaderState;
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.log.LeadershipNotifier;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -47,33 +47,33 @@ class SecretEncryptionTest {
     private static final ResourceKey DB =
             new ResourceKey(ResourceType.SECRETS, Namespace.of("shop"), "db");
 
-    @TempDir private Path folder;
-    private final MemoryStore stored = new MemoryStore();
-    private final SecretKeyset first = SecretKeyset.generate();
-    private final SecretKeyset second = first.withNewKey();
+    @TempDir private Path directory;
+    private final InMemoryStore rawStore = new InMemoryStore();
+    private final SecretKeyset firstKeyset = SecretKeyset.generate();
+    private final SecretKeyset rotatedKeyset = firstKeyset.withNewKey();
     private final Map<String, SecretCipher> ciphers = new HashMap<>();
 
     @AfterEach
     void close() {
-        stored.close();
+        rawStore.close();
     }
 
     @Test
     void hidesDataAndAnnotationsFromTheVeryFirstSecret() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
 
         assertThat(create("hunter2").content()).isEqualTo(secret("hunter2"));
 
         assertThat(envelope().content().toJson()).doesNotContain("hunter2", "password");
         assertThat(envelope().content().labels()).containsEntry("app", "db");
-        assertThat(store("a").list(ResourceType.SECRETS, Namespace.NONE, ReadLevel.LOCAL).items())
+        assertThat(store("a").list(ResourceType.SECRETS, Namespace.NONE, ReadConsistency.LOCAL).items())
                 .extracting(StoredObject::content)
                 .containsExactly(secret("hunter2"));
     }
 
     @Test
     void keepsTheRevisionOfAnUnchangedSecret() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
         Revision created = create("same").revision();
 
         store("a").write(Write.update(DB, secret("same"), created));
@@ -83,7 +83,7 @@ class SecretEncryptionTest {
 
     @Test
     void fitsASecretOfOneMebibyteIntoALogEntry() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
         byte[] value = new byte[1 << 20];
         new Random(1).nextBytes(value);
 
@@ -104,7 +104,7 @@ class SecretEncryptionTest {
 
     @Test
     void storesARepetitiveSecretAtItsFullSize() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
 
         Document secret = create("A".repeat(100_000)).content();
 
@@ -115,50 +115,50 @@ class SecretEncryptionTest {
     @Test
     void usesAKeyOnlyOnceEveryNodeHoldsIt() throws IOException {
         create("old");
-        for (SecretKeyset next : List.of(first, second)) {
+        for (SecretKeyset next : List.of(firstKeyset, rotatedKeyset)) {
             Optional<String> before = SecretCipher.keyOf(envelope());
             install(next, "a", "b");
-            settle();
+            runRotationStep();
             store("a").write(Write.update(DB, secret(next.primary()), envelope().revision()));
             assertThat(SecretCipher.keyOf(envelope())).isEqualTo(before);
 
             install(next, "c");
-            settle();
+            runRotationStep();
             assertThat(SecretCipher.keyOf(envelope())).contains(next.primary());
-            assertThat(store("c").get(DB, ReadLevel.LOCAL).orElseThrow().content())
+            assertThat(store("c").get(DB, ReadConsistency.LOCAL).orElseThrow().content())
                     .isEqualTo(secret(next.primary()));
         }
     }
 
     @Test
     void aNodeWithoutTheKeyNeverWritesInClear() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
         create("one");
 
         assertThatThrownBy(() ->
                         store("b").write(Write.update(DB, secret("two"), envelope().revision())))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContainingAll(first.primary(), folder.resolve("b") + " does not exist");
+                .hasMessageContainingAll(firstKeyset.primary(), directory.resolve("b") + " does not exist");
     }
 
     @Test
     void refusesACiphertextUnderAnotherName() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
         create("one");
         var stolen = new ResourceKey(ResourceType.SECRETS, Namespace.of("thief"), "db");
-        stored.write(Write.create(stolen, Document.parse(envelope().content().toBytes())));
+        rawStore.write(Write.create(stolen, Document.parse(envelope().content().toBytes())));
 
-        assertThatThrownBy(() -> store("a").get(stolen, ReadLevel.LOCAL))
+        assertThatThrownBy(() -> store("a").get(stolen, ReadConsistency.LOCAL))
                 .hasMessageContaining("does not decrypt");
     }
 
     @Test
     void expiresAWatchOfVersionsWhoseKeyWasRemoved() throws Exception {
-        install(first, "a");
-        stored.write(
+        install(firstKeyset, "a");
+        rawStore.write(
                 Write.create(
-                        DB, cipher("a").encrypt(DB, secret("one"), Optional.of(first.primary()))));
-        install(second.without(first.primary()), "b");
+                        DB, cipher("a").encrypt(DB, secret("one"), Optional.of(firstKeyset.primary()))));
+        install(rotatedKeyset.without(firstKeyset.primary()), "b");
         var closed = new CompletableFuture<StoreException>();
 
         store("b")
@@ -184,9 +184,9 @@ class SecretEncryptionTest {
 
     @Test
     void keepsItsKeysWhenTheFileIsDamaged() throws IOException {
-        install(first, "a");
+        install(firstKeyset, "a");
         create("one");
-        Files.writeString(folder.resolve("a"), first.toJson().substring(0, 100));
+        Files.writeString(directory.resolve("a"), firstKeyset.toJson().substring(0, 100));
 
         assertThatThrownBy(cipher("a")::reload)
                 .hasMessageContaining("is not a Tink JSON keyset")
@@ -196,18 +196,18 @@ class SecretEncryptionTest {
 
     private void install(SecretKeyset keyset, String... nodes) throws IOException {
         for (String node : nodes) {
-            Files.writeString(folder.resolve(node), keyset.toJson());
+            Files.writeString(directory.resolve(node), keyset.toJson());
         }
     }
 
-    private void settle() {
+    private void runRotationStep() {
         for (String node : NODES.reversed()) {
             new KeyRotationLoop(
-                            stored,
+                            rawStore,
                             cipher(node),
                             new NodeName(node),
                             () -> NODES,
-                            node.equals("a") ? Leadership.always(new Term(1)) : new LeaderState(),
+                            node.equals("a") ? Leadership.always(new Term(1)) : new LeadershipNotifier(),
                             InstantSource.system())
                     .step();
         }
@@ -215,19 +215,19 @@ class SecretEncryptionTest {
 
     private SecretCipher cipher(String node) {
         return ciphers.computeIfAbsent(
-                node, _ -> new SecretCipher(Optional.of(folder.resolve(node))));
+                node, _ -> new SecretCipher(Optional.of(directory.resolve(node))));
     }
 
     private ResourceStore store(String node) {
-        return new EncryptingStore(stored, cipher(node));
+        return new EncryptingStore(rawStore, cipher(node));
     }
 
     private StoredObject create(String value) {
-        return ((WriteOutcome.Written) store("a").write(Write.create(DB, secret(value)))).only();
+        return ((WriteOutcome.Written) store("a").write(Write.create(DB, secret(value)))).singleObject();
     }
 
     private StoredObject envelope() {
-        return stored.get(DB, ReadLevel.LOCAL).orElseThrow();
+        return rawStore.get(DB, ReadConsistency.LOCAL).orElseThrow();
     }
 
     private static Document secret(String value) {

@@ -3,10 +3,10 @@ package dev.portolan.control.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.disk.MemoryDisk;
-import dev.portolan.control.raft.Entry;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Position;
-import dev.portolan.control.raft.Snapshot;
+import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
@@ -27,61 +27,61 @@ import java.util.TreeMap;
  */
 class JournalPropertiesTest {
     private static final int STEPS = 100;
-    private static final Members MEMBERS =
-            Members.founding(List.of(new NodeAddress(new NodeName("a"), "localhost", 1)));
+    private static final RaftMembership MEMBERS =
+            RaftMembership.initial(List.of(new NodeAddress(new NodeName("a"), "localhost", 1)));
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void whatWasForcedSurvivesPowerCutsAndNothingAppearsThatWasNotWritten(long seed)
+    void powerLossKeepsSyncedEntriesAndInventsNone(long seed)
             throws IOException {
-        new Story(new Random(seed)).run();
+        new Scenario(new Random(seed)).run();
     }
 
-    private static final class Story {
+    private static final class Scenario {
         private final Random random;
-        private final Sizes sizes;
-        private final boolean isInSectors;
+        private final JournalSizes sizes;
+        private final boolean isSectorAligned;
         private MemoryDisk disk = new MemoryDisk();
         private Journal journal;
 
         /**
  * The model: the expected entries by index.
  */
-        private final TreeMap<Long, Entry> entries = new TreeMap<>();
+        private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
 
         /**
  * Entries discarded by the last power loss, which a leader would resend.
  */
-        private List<Entry> lost = List.of();
+        private List<LogEntry> lost = List.of();
 
         /**
  * Maps each entry's ID, stored in its payload, to the ID of the entry it was appended after.
  */
-        private final Map<Long, Long> before = new HashMap<>();
+        private final Map<Long, Long> predecessors = new HashMap<>();
 
-        private Position last = Position.START;
+        private LogPosition last = LogPosition.START;
         private long term = 1;
 
         /**
  * Entries up to this index must survive a power loss.
  */
-        private long safe;
+        private long durableIndex;
 
-        private Position snapshot = Position.START;
+        private LogPosition snapshot = LogPosition.START;
 
         /**
  * The snapshot being written, which may or may not survive a power loss.
  */
-        private Position coming = Position.START;
+        private LogPosition pendingSnapshot = LogPosition.START;
 
-        Story(Random random) throws IOException {
+        Scenario(Random random) throws IOException {
             this.random = random;
             this.sizes =
-                    new Sizes(
+                    new JournalSizes(
                             256 + random.nextInt(2_000),
                             random.nextInt(4_000),
                             random.nextInt(1_000));
-            this.isInSectors = random.nextBoolean();
+            this.isSectorAligned = random.nextBoolean();
             this.journal = open();
         }
 
@@ -91,181 +91,181 @@ class JournalPropertiesTest {
                     7,
                     sizes,
                     Runnable::run,
-                    (what, cause) -> {
-                        throw new AssertionError(what, cause);
+                    (description, cause) -> {
+                        throw new AssertionError(description, cause);
                     });
         }
 
         void run() throws IOException {
             for (int step = 0; step < STEPS; step++) {
-                boolean isCut = random.nextInt(6) == 0;
-                if (isCut) {
-                    disk.cutAfter(random.nextInt(12));
+                boolean losesPower = random.nextInt(6) == 0;
+                if (losesPower) {
+                    disk.losePowerAfter(random.nextInt(12));
                 }
                 try {
-                    act();
-                } catch (MemoryDisk.PowerCut e) {
-                    assertThat(isCut).isTrue();
+                    runRandomOperation();
+                } catch (MemoryDisk.PowerLossException e) {
+                    assertThat(losesPower).isTrue();
                 }
-                if (isCut) {
-                    disk = disk.restarted(random);
+                if (losesPower) {
+                    disk = disk.afterPowerLoss(random);
                     journal = open();
-                    accept();
+                    verifyRecovery();
                 }
-                compare();
+                assertMatchesModel();
             }
         }
 
-        private void act() throws IOException {
+        private void runRandomOperation() throws IOException {
             switch (random.nextInt(14)) {
-                case 0, 1, 2, 3 -> append(fresh());
+                case 0, 1, 2, 3 -> append(newEntries());
                 case 4 -> append(lost);
                 case 5, 6 -> {
-                    journal.force();
-                    safe = last.index();
+                    journal.sync();
+                    durableIndex = last.index();
                 }
-                case 7 -> cut(between(snapshot.index(), last.index()));
+                case 7 -> truncateAfter(randomBetween(snapshot.index(), last.index()));
                 case 8, 9, 10 -> compact();
-                case 11 -> restart();
+                case 11 -> installSnapshot();
                 case 12 -> {
                     journal.close();
                     journal = open();
-                    safe = last.index();
+                    durableIndex = last.index();
                 }
                 default -> {
-                    disk = disk.copied();
+                    disk = disk.afterProcessCrash();
                     journal = open();
-                    safe = last.index();
+                    durableIndex = last.index();
                 }
             }
         }
 
-        private List<Entry> fresh() {
-            List<Entry> fresh = new ArrayList<>();
-            Position end = last;
+        private List<LogEntry> newEntries() {
+            List<LogEntry> newEntries = new ArrayList<>();
+            LogPosition end = last;
             for (int i = random.nextInt(6); i >= 0; i--) {
                 term += random.nextInt(5) / 4;
-                end = new Position(end.index() + 1, term);
+                end = new LogPosition(end.index() + 1, term);
                 ByteBuffer payload =
-                        ByteBuffer.allocate(length()).putLong(before.size() + fresh.size() + 1);
-                fresh.add(new Entry(end, Entry.Kind.COMMAND, payload.array()));
+                        ByteBuffer.allocate(payloadLength()).putLong(predecessors.size() + newEntries.size() + 1);
+                newEntries.add(new LogEntry(end, LogEntry.Kind.COMMAND, payload.array()));
             }
-            return fresh;
+            return newEntries;
         }
 
         /**
  * Picks a length. Sector-aligned records are the hardest to distinguish from stale data.
  */
-        private int length() {
-            return isInSectors
-                    ? MemoryDisk.SECTOR * (2 + random.nextInt(3)) - Records.HEADER
+        private int payloadLength() {
+            return isSectorAligned
+                    ? MemoryDisk.SECTOR_BYTES * (2 + random.nextInt(3)) - JournalRecordCodec.HEADER_BYTES
                     : Long.BYTES + random.nextInt(200);
         }
 
-        private void append(List<Entry> more) {
+        private void append(List<LogEntry> batch) {
             lost = List.of();
-            for (Entry entry : more) {
-                long previous = entries.isEmpty() ? 0 : number(entries.lastEntry().getValue());
-                before.putIfAbsent(number(entry), previous);
+            for (LogEntry entry : batch) {
+                long previous = entries.isEmpty() ? 0 : entryId(entries.lastEntry().getValue());
+                predecessors.putIfAbsent(entryId(entry), previous);
                 entries.put(entry.index(), entry);
                 last = entry.position();
             }
-            journal.append(more);
+            journal.append(batch);
         }
 
-        private void cut(long index) {
+        private void truncateAfter(long index) {
             lost = List.of();
-            safe = Math.min(safe, index);
-            last = new Position(index, journal.term(index));
+            durableIndex = Math.min(durableIndex, index);
+            last = new LogPosition(index, journal.term(index));
             entries.tailMap(index, false).clear();
-            journal.cut(index);
+            journal.truncateAfter(index);
         }
 
         private void compact() {
-            long index = between(snapshot.index(), last.index());
+            long index = randomBetween(snapshot.index(), last.index());
             if (index > snapshot.index()) {
-                coming = new Position(index, journal.term(index));
-                Snapshot taken = new Snapshot(coming, MEMBERS, new byte[random.nextInt(50)]);
-                journal.save(taken);
-                snapshot = coming;
-                journal.use(taken);
+                pendingSnapshot = new LogPosition(index, journal.term(index));
+                RaftSnapshot newSnapshot = new RaftSnapshot(pendingSnapshot, MEMBERS, new byte[random.nextInt(50)]);
+                journal.saveSnapshot(newSnapshot);
+                snapshot = pendingSnapshot;
+                journal.compact(newSnapshot);
             }
         }
 
         /**
  * Installs a snapshot that is past the end of the log or conflicts with it.
  */
-        private void restart() {
+        private void installSnapshot() {
             term++;
-            coming = new Position(between(snapshot.index(), last.index() + 5) + 1, term);
+            pendingSnapshot = new LogPosition(randomBetween(snapshot.index(), last.index() + 5) + 1, term);
             lost = List.of();
-            journal.restart(new Snapshot(coming, MEMBERS, new byte[0]));
-            begin(coming);
+            journal.installSnapshot(new RaftSnapshot(pendingSnapshot, MEMBERS, new byte[0]));
+            resetModel(pendingSnapshot);
         }
 
-        private void begin(Position base) {
+        private void resetModel(LogPosition base) {
             snapshot = base;
             last = base;
-            safe = base.index();
+            durableIndex = base.index();
             entries.clear();
         }
 
         /**
  * Checks that the state after a power loss is a legal outcome, and updates the model to match.
  */
-        private void accept() {
-            Position found = journal.snapshot().map(Snapshot::last).orElse(Position.START);
-            assertThat(found).isIn(snapshot, coming);
-            boolean isNew = !found.equals(snapshot);
-            snapshot = found;
-            if (isNew && !found.equals(position(found.index()))) {
-                assertThat(journal.last()).isEqualTo(found);
-                begin(found);
+        private void verifyRecovery() {
+            LogPosition recovered = journal.snapshot().map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
+            assertThat(recovered).isIn(snapshot, pendingSnapshot);
+            boolean isNew = !recovered.equals(snapshot);
+            snapshot = recovered;
+            if (isNew && !recovered.equals(position(recovered.index()))) {
+                assertThat(journal.last()).isEqualTo(recovered);
+                resetModel(recovered);
                 return;
             }
-            assertThat(journal.last().index()).isGreaterThanOrEqualTo(safe);
-            List<Entry> behind =
+            assertThat(journal.last().index()).isGreaterThanOrEqualTo(durableIndex);
+            List<LogEntry> missing =
                     new ArrayList<>(entries.tailMap(journal.last().index(), false).values());
-            long known = Math.max(safe, journal.base().index());
-            entries.tailMap(known, false).clear();
-            for (long index = known + 1; index <= journal.last().index(); index++) {
-                Entry entry = journal.read(index, 0).getFirst();
+            long verifiedIndex = Math.max(durableIndex, journal.base().index());
+            entries.tailMap(verifiedIndex, false).clear();
+            for (long index = verifiedIndex + 1; index <= journal.last().index(); index++) {
+                LogEntry entry = journal.read(index, 0).getFirst();
                 if (!entries.isEmpty()) {
-                    assertThat(before.get(number(entry)))
-                            .isEqualTo(number(entries.lastEntry().getValue()));
+                    assertThat(predecessors.get(entryId(entry)))
+                            .isEqualTo(entryId(entries.lastEntry().getValue()));
                 }
-                assertThat(before).containsKey(number(entry));
+                assertThat(predecessors).containsKey(entryId(entry));
                 entries.put(index, entry);
             }
             last = journal.last();
-            safe = last.index();
-            boolean isNext =
-                    !behind.isEmpty()
+            durableIndex = last.index();
+            boolean canResend =
+                    !missing.isEmpty()
                             && !entries.isEmpty()
-                            && before.get(number(behind.getFirst()))
-                                    .equals(number(entries.lastEntry().getValue()));
-            lost = isNext ? behind : List.of();
+                            && predecessors.get(entryId(missing.getFirst()))
+                                    .equals(entryId(entries.lastEntry().getValue()));
+            lost = canResend ? missing : List.of();
         }
 
-        private Position position(long index) {
-            Entry entry = entries.get(index);
-            return entry == null ? Position.START : entry.position();
+        private LogPosition position(long index) {
+            LogEntry entry = entries.get(index);
+            return entry == null ? LogPosition.START : entry.position();
         }
 
-        private void compare() {
+        private void assertMatchesModel() {
             assertThat(journal.last()).isEqualTo(last);
             assertThat(journal.base().index()).isLessThanOrEqualTo(snapshot.index());
-            assertThat(journal.snapshot().map(Snapshot::last).orElse(Position.START))
+            assertThat(journal.snapshot().map(RaftSnapshot::lastIncluded).orElse(LogPosition.START))
                     .isEqualTo(snapshot);
             long next = journal.base().index() + 1;
             while (next <= last.index()) {
-                int most = random.nextInt(1_000);
-                List<Entry> read = journal.read(next, most);
+                int maxBytes = random.nextInt(1_000);
+                List<LogEntry> read = journal.read(next, maxBytes);
                 assertThat(read).isNotEmpty();
-                assertThat(read.size() == 1 || read.stream().mapToInt(Entry::size).sum() <= most)
+                assertThat(read.size() == 1 || read.stream().mapToInt(LogEntry::sizeBytes).sum() <= maxBytes)
                         .isTrue();
-                for (Entry entry : read) {
-                    Entry expected = entries.get(next);
+                for (LogEntry entry : read) {
+                    LogEntry expected = entries.get(next);
                     assertThat(entry.position()).isEqualTo(expected.position());
                     assertThat(entry.payload()).isEqualTo(expected.payload());
                     assertThat(journal.term(next)).isEqualTo(expected.term());
@@ -274,11 +274,11 @@ class JournalPropertiesTest {
             }
         }
 
-        private long between(long from, long to) {
+        private long randomBetween(long from, long to) {
             return from + random.nextLong(to - from + 1);
         }
 
-        private static long number(Entry entry) {
+        private static long entryId(LogEntry entry) {
             return ByteBuffer.wrap(entry.payload()).getLong();
         }
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.portolan.control.disk.Folder;
-import dev.portolan.control.raft.Entry;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Position;
-import dev.portolan.control.raft.Snapshot;
+import dev.portolan.control.disk.LocalDisk;
+import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeName;
 
 import org.junit.jupiter.api.Test;
@@ -29,57 +29,57 @@ import java.util.Random;
 class NodeDirectoryTest {
     private static final NodeName SELF = new NodeName("fra-1");
 
-    @TempDir private Path folder;
+    @TempDir private Path tempDir;
 
-    private final List<String> fatal = new ArrayList<>();
+    private final List<String> fatalMessages = new ArrayList<>();
 
     @Test
-    void remembersEverythingThroughARestart() throws IOException {
-        long disk;
+    void keepsIdentityVoteAndLogAcrossRestart() throws IOException {
+        long diskId;
         try (NodeDirectory directory = open()) {
-            disk = directory.disk();
+            diskId = directory.diskId();
             write(directory);
         }
         try (NodeDirectory directory = open()) {
-            assertThat(directory.disk()).isEqualTo(disk).isNotZero();
-            assertThat(directory.ballots().term()).isEqualTo(3);
-            assertThat(directory.ballots().vote()).contains(SELF);
-            assertThat(directory.journal().last()).isEqualTo(new Position(2, 3));
+            assertThat(directory.diskId()).isEqualTo(diskId).isNotZero();
+            assertThat(directory.hardState().currentTerm()).isEqualTo(3);
+            assertThat(directory.hardState().votedFor()).contains(SELF);
+            assertThat(directory.journal().last()).isEqualTo(new LogPosition(2, 3));
             assertThat(directory.journal().read(1, 1_000))
-                    .extracting(Entry::toString)
+                    .extracting(LogEntry::toString)
                     .containsExactly("NO_OP@1/3", "COMMAND@2/3");
         }
-        assertThat(fatal).isEmpty();
+        assertThat(fatalMessages).isEmpty();
     }
 
     @Test
-    void aThreadThatIsInterruptedWhileItSavesASnapshotDoesNotEndTheProcess() throws IOException {
+    void interruptWhileSavingSnapshotIsNotFatal() throws IOException {
         try (NodeDirectory directory = open()) {
             write(directory);
-            Snapshot taken = new Snapshot(new Position(2, 3), Members.NONE, new byte[0]);
+            RaftSnapshot snapshot = new RaftSnapshot(new LogPosition(2, 3), RaftMembership.NONE, new byte[0]);
             Thread.currentThread().interrupt();
-            assertThatThrownBy(() -> directory.journal().save(taken))
+            assertThatThrownBy(() -> directory.journal().saveSnapshot(snapshot))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessage("interrupted while writing snapshot@2/3");
             assertThat(Thread.interrupted()).isTrue();
-            directory.journal().save(taken);
+            directory.journal().saveSnapshot(snapshot);
         }
         try (NodeDirectory directory = open()) {
             assertThat(directory.journal().snapshot()).isPresent();
         }
-        assertThat(fatal).isEmpty();
+        assertThat(fatalMessages).isEmpty();
     }
 
     @Test
-    void aDirectoryThatWasLostIsAnotherDisk() throws IOException {
-        long disk;
+    void newDirectoryGetsNewDiskId() throws IOException {
+        long diskId;
         try (NodeDirectory directory = open()) {
-            disk = directory.disk();
+            diskId = directory.diskId();
         }
         try (NodeDirectory other =
                 NodeDirectory.open(
-                        folder.resolve("new"), "europe", SELF, new Random(2), this::stop)) {
-            assertThat(other.disk()).isNotEqualTo(disk);
+                        tempDir.resolve("new"), "europe", SELF, new Random(2), this::stop)) {
+            assertThat(other.diskId()).isNotEqualTo(diskId);
         }
     }
 
@@ -91,14 +91,14 @@ class NodeDirectoryTest {
                     europe | fra-2 | belongs to node fra-1 of cluster europe, this is node fra-2 of cluster europe
                     asia   | fra-1 | belongs to node fra-1 of cluster europe, this is node fra-1 of cluster asia
                     """)
-    void refusesTheDirectoryOfAnotherNode(String cluster, String node, String words)
+    void rejectsDirectoryOfAnotherNode(String cluster, String node, String expectedMessage)
             throws IOException {
         open().close();
         assertThatThrownBy(() ->
                         NodeDirectory.open(
-                                data(), cluster, new NodeName(node), new Random(), this::stop))
+                                dataDir(), cluster, new NodeName(node), new Random(), this::stop))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage(data() + " " + words + ": give this node another --data-dir");
+                .hasMessage(dataDir() + " " + expectedMessage + ": give this node another --data-dir");
     }
 
     /**
@@ -119,12 +119,12 @@ class NodeDirectoryTest {
                     journal/1.log     | flip   | ends at entry 0 (1.log has a damaged header), but this node has
                     journal/1.log     | empty  | ends at entry 0 (1.log is empty), but this node has confirmed entries up to 2
                     """)
-    void refusesADirectoryThatIsNotWhole(String name, String damage, String words)
+    void rejectsMissingOrCorruptFiles(String name, String damage, String expectedMessage)
             throws IOException {
         try (NodeDirectory directory = open()) {
             write(directory);
         }
-        Path file = data().resolve(name);
+        Path file = dataDir().resolve(name);
         byte[] content = Files.readAllBytes(file);
         switch (damage) {
             case "remove" -> Files.delete(file);
@@ -134,7 +134,7 @@ class NodeDirectoryTest {
                 Files.write(file, content);
             }
         }
-        assertRefused(words);
+        assertOpenFails(expectedMessage);
         Files.write(file, content);
         if (!damage.equals("flip")) {
             open().close();
@@ -142,95 +142,95 @@ class NodeDirectoryTest {
     }
 
     @Test
-    void refusesABallotThatIsOlderThanTheJournal() throws IOException {
+    void rejectsTermOlderThanJournal() throws IOException {
         byte[] old;
         try (NodeDirectory directory = open()) {
-            old = Files.readAllBytes(data().resolve("ballot"));
+            old = Files.readAllBytes(dataDir().resolve("ballot"));
             write(directory);
         }
-        Files.write(data().resolve("ballot"), old);
-        assertRefused("has term 0 in its ballot file but term 3 in its journal");
+        Files.write(dataDir().resolve("ballot"), old);
+        assertOpenFails("has term 0 in its ballot file but term 3 in its journal");
     }
 
     @Test
-    void refusesANewerFormat() throws IOException {
+    void rejectsNewerFormat() throws IOException {
         open().close();
-        SealedFile<Identity> newer =
-                new SealedFile<>(Folder.at(data()), "identity", "PTLNNODE", 2, Identity.CODEC);
-        newer.write(new Identity("europe", SELF, 1));
-        assertRefused(
+        ChecksummedFile<DiskIdentity> newer =
+                new ChecksummedFile<>(LocalDisk.at(dataDir()), "identity", "PTLNNODE", 2, DiskIdentity.CODEC);
+        newer.write(new DiskIdentity("europe", SELF, 1));
+        assertOpenFails(
                 "identity has format 2, this version reads up to 1: start the version that wrote"
                         + " it, or a newer one");
     }
 
     @Test
-    void refusesADirectoryThatIsInUse() throws IOException {
+    void rejectsDirectoryInUse() throws IOException {
         try (NodeDirectory directory = open()) {
-            assertThat(directory.journal().last()).isEqualTo(Position.START);
-            assertRefused("is in use by another portoland");
+            assertThat(directory.journal().last()).isEqualTo(LogPosition.START);
+            assertOpenFails("is in use by another portoland");
         }
         open().close();
     }
 
     @Test
-    void refusesAFile() throws IOException {
-        Files.createFile(data());
-        assertRefused(data() + " is a file: --data-dir must be a directory");
+    void rejectsRegularFileAsDataDirectory() throws IOException {
+        Files.createFile(dataDir());
+        assertOpenFails(dataDir() + " is a file: --data-dir must be a directory");
     }
 
     @Test
-    void refusesTheFilesOfTheLogOnAtomix() throws IOException {
-        Files.createDirectories(data().resolve("raft"));
-        Files.createFile(data().resolve("raft/control-1.log"));
-        assertRefused("raft/control-1.log was written by the Atomix engine");
-        assertThat(data().resolve("identity")).doesNotExist();
+    void rejectsAtomixDataDirectory() throws IOException {
+        Files.createDirectories(dataDir().resolve("raft"));
+        Files.createFile(dataDir().resolve("raft/control-1.log"));
+        assertOpenFails("raft/control-1.log was written by the Atomix engine");
+        assertThat(dataDir().resolve("identity")).doesNotExist();
     }
 
     @ParameterizedTest
     @CsvSource({"'', r-xr-xr-x", "'', -wx-wx-wx", "identity, ---------", "journal, r-xr-xr-x"})
-    void refusesWhatItMayNotReadAndWrite(String name, String permissions) throws IOException {
+    void rejectsDirectoryWithoutReadAndWritePermission(String name, String permissions) throws IOException {
         assumeFalse("root".equals(System.getProperty("user.name")), "root bypasses file permissions");
         open().close();
-        Path locked = data().resolve(name);
+        Path locked = dataDir().resolve(name);
         var before = Files.getPosixFilePermissions(locked);
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString(permissions));
         try {
-            assertRefused("is not readable and writable by this user: run portoland as the owner");
+            assertOpenFails("is not readable and writable by this user: run portoland as the owner");
         } finally {
             Files.setPosixFilePermissions(locked, before);
         }
     }
 
     private static void write(NodeDirectory directory) {
-        directory.ballots().record(3, Optional.of(SELF));
+        directory.hardState().save(3, Optional.of(SELF));
         directory
                 .journal()
                 .append(
                         List.of(
-                                new Entry(new Position(1, 3), Entry.Kind.BEGIN, new byte[0]),
-                                new Entry(
-                                        new Position(2, 3),
-                                        Entry.Kind.COMMAND,
+                                new LogEntry(new LogPosition(1, 3), LogEntry.Kind.NO_OP, new byte[0]),
+                                new LogEntry(
+                                        new LogPosition(2, 3),
+                                        LogEntry.Kind.COMMAND,
                                         new byte[] {1, 2})));
-        directory.journal().force();
+        directory.journal().sync();
     }
 
-    private void assertRefused(String words) {
+    private void assertOpenFails(String expectedMessage) {
         assertThatThrownBy(this::open)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining(words)
-                .hasMessageContaining(data().toString());
+                .hasMessageContaining(expectedMessage)
+                .hasMessageContaining(dataDir().toString());
     }
 
-    private Path data() {
-        return folder.resolve("data");
+    private Path dataDir() {
+        return tempDir.resolve("data");
     }
 
     private NodeDirectory open() {
-        return NodeDirectory.open(data(), "europe", SELF, new Random(), this::stop);
+        return NodeDirectory.open(dataDir(), "europe", SELF, new Random(), this::stop);
     }
 
-    private void stop(String what, Throwable cause) {
-        fatal.add(what);
+    private void stop(String description, Throwable cause) {
+        fatalMessages.add(description);
     }
 }

@@ -3,15 +3,15 @@ package dev.portolan.control.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.disk.Disk;
-import dev.portolan.control.disk.DiskFailure;
+import dev.portolan.control.disk.DiskFailureHandler;
 import dev.portolan.control.disk.DiskFile;
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.MemoryDisk;
-import dev.portolan.control.raft.Entry;
-import dev.portolan.control.raft.Member;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Position;
-import dev.portolan.control.raft.Snapshot;
+import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.RaftMember;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
@@ -30,33 +30,33 @@ import java.util.Random;
  * Checks the on-disk format against a golden file. Never edit that file: later releases must read what earlier ones wrote.
  */
 class StoredFormatsTest {
-    private static final int ROW = 32;
+    private static final int ROW_BYTES = 32;
     private static final NodeName NODE = new NodeName("fra-1");
     private static final FatalHandler FATAL =
-            (what, cause) -> {
-                throw new AssertionError(what, cause);
+            (description, cause) -> {
+                throw new AssertionError(description, cause);
             };
 
     private final MemoryDisk disk = new MemoryDisk();
 
     @Test
-    void readsTheFilesOfFormat1() throws IOException {
-        place(golden(), disk);
+    void readsFormat1() throws IOException {
+        loadDump(golden(), disk);
 
-        Identity identity = Identity.of(disk, false, "europe", NODE, new Random(2));
+        DiskIdentity identity = DiskIdentity.readOrCreate(disk, false, "europe", NODE, new Random(2));
         assertThat(identity.disk()).isEqualTo(new Random(1).nextLong());
-        Ballots ballots = Ballots.open(disk, false, new DiskFailure(disk, FATAL));
-        assertThat(ballots.term()).isEqualTo(3);
-        assertThat(ballots.vote()).contains(new NodeName("fra-2"));
-        try (Journal journal = journal(identity.disk())) {
-            assertThat(journal.confirmed().confirmed()).isEqualTo(7);
-            assertThat(journal.committed()).isEqualTo(6);
-            Snapshot snapshot = journal.snapshot().orElseThrow();
-            assertThat(snapshot.last()).isEqualTo(new Position(2, 2));
-            assertThat(snapshot.members()).isEqualTo(members());
-            assertThat(snapshot.state()).containsExactly('F', 2);
+        HardStateFile hardState = HardStateFile.open(disk, false, new DiskFailureHandler(disk, FATAL));
+        assertThat(hardState.currentTerm()).isEqualTo(3);
+        assertThat(hardState.votedFor()).contains(new NodeName("fra-2"));
+        try (Journal journal = openJournal(identity.disk())) {
+            assertThat(journal.durableIndex().index()).isEqualTo(7);
+            assertThat(journal.commitIndex()).isEqualTo(6);
+            RaftSnapshot snapshot = journal.snapshot().orElseThrow();
+            assertThat(snapshot.lastIncluded()).isEqualTo(new LogPosition(2, 2));
+            assertThat(snapshot.membership()).isEqualTo(membership());
+            assertThat(snapshot.data()).containsExactly('F', 2);
             assertThat(journal.read(1, 1_000))
-                    .extracting(Entry::toString)
+                    .extracting(LogEntry::toString)
                     .containsExactly(
                             "NO_OP@1/2",
                             "CONF_CHANGE@2/2",
@@ -69,42 +69,42 @@ class StoredFormatsTest {
     }
 
     @Test
-    void writesThemToday() throws IOException {
-        Identity identity = Identity.of(disk, true, "europe", NODE, new Random(1));
-        Ballots.open(disk, true, new DiskFailure(disk, FATAL))
-                .record(3, Optional.of(new NodeName("fra-2")));
-        try (Journal journal = journal(identity.disk())) {
+    void writesFormat1() throws IOException {
+        DiskIdentity identity = DiskIdentity.readOrCreate(disk, true, "europe", NODE, new Random(1));
+        HardStateFile.open(disk, true, new DiskFailureHandler(disk, FATAL))
+                .save(3, Optional.of(new NodeName("fra-2")));
+        try (Journal journal = openJournal(identity.disk())) {
             journal.append(
                     List.of(
-                            new Entry(new Position(1, 2), Entry.Kind.BEGIN, new byte[0]),
-                            new Entry(
-                                    new Position(2, 2),
-                                    Entry.Kind.MEMBERS,
-                                    Members.CODEC.encode(members()))));
+                            new LogEntry(new LogPosition(1, 2), LogEntry.Kind.NO_OP, new byte[0]),
+                            new LogEntry(
+                                    new LogPosition(2, 2),
+                                    LogEntry.Kind.CONF_CHANGE,
+                                    RaftMembership.CODEC.encode(membership()))));
             for (int index = 3; index <= 7; index++) {
                 journal.append(
                         List.of(
-                                new Entry(
-                                        new Position(index, 3),
-                                        Entry.Kind.COMMAND,
+                                new LogEntry(
+                                        new LogPosition(index, 3),
+                                        LogEntry.Kind.COMMAND,
                                         payload(index))));
             }
-            journal.force();
-            journal.committed(6);
-            journal.save(new Snapshot(new Position(2, 2), members(), new byte[] {'F', 2}));
+            journal.sync();
+            journal.saveCommitIndex(6);
+            journal.saveSnapshot(new RaftSnapshot(new LogPosition(2, 2), membership(), new byte[] {'F', 2}));
         }
         assertThat(dump(disk)).isEqualTo(golden());
     }
 
-    private Journal journal(long id) throws IOException {
-        return Journal.open(disk, id, new Sizes(320, 0, 0), Runnable::run, FATAL);
+    private Journal openJournal(long diskId) throws IOException {
+        return Journal.open(disk, diskId, new JournalSizes(320, 0, 0), Runnable::run, FATAL);
     }
 
-    private static Members members() {
-        return new Members(
+    private static RaftMembership membership() {
+        return new RaftMembership(
                 List.of(
-                        new Member(new NodeAddress(NODE, "10.0.0.1", 7300), true, 5),
-                        Member.joining(new NodeAddress(new NodeName("fra-2"), "10.0.0.2", 7300))));
+                        new RaftMember(new NodeAddress(NODE, "10.0.0.1", 7300), true, 5),
+                        RaftMember.learner(new NodeAddress(new NodeName("fra-2"), "10.0.0.2", 7300))));
     }
 
     private static byte[] payload(int index) {
@@ -123,31 +123,31 @@ class StoredFormatsTest {
  */
     private static String dump(MemoryDisk disk) {
         StringBuilder text = new StringBuilder();
-        for (String name : disk.names()) {
+        for (String name : disk.listFiles()) {
             byte[] content = disk.content(name);
             text.append("%s %d%n".formatted(name, content.length));
-            for (int at = 0; at < content.length; at += ROW) {
-                int end = Math.min(at + ROW, content.length);
-                String row = HexFormat.of().formatHex(content, at, end);
+            for (int offset = 0; offset < content.length; offset += ROW_BYTES) {
+                int end = Math.min(offset + ROW_BYTES, content.length);
+                String row = HexFormat.of().formatHex(content, offset, end);
                 if (!row.matches("0*")) {
-                    text.append("%6d %s%n".formatted(at, row));
+                    text.append("%6d %s%n".formatted(offset, row));
                 }
             }
         }
         return text.toString();
     }
 
-    private static void place(String dump, Disk disk) throws IOException {
+    private static void loadDump(String dump, Disk disk) throws IOException {
         DiskFile file = null;
         for (String line : dump.lines().toList()) {
-            String[] words = line.strip().split(" ", 2);
+            String[] fields = line.strip().split(" ", 2);
             if (line.startsWith(" ") && file != null) {
                 file.write(
-                        ByteBuffer.wrap(HexFormat.of().parseHex(words[1])),
-                        Long.parseLong(words[0]));
+                        ByteBuffer.wrap(HexFormat.of().parseHex(fields[1])),
+                        Long.parseLong(fields[0]));
             } else {
-                file = disk.create(words[0]);
-                file.write(ByteBuffer.allocate(Integer.parseInt(words[1])), 0);
+                file = disk.create(fields[0]);
+                file.write(ByteBuffer.allocate(Integer.parseInt(fields[1])), 0);
             }
         }
     }

@@ -2,7 +2,7 @@ package dev.portolan.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.raft.Status;
+import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.ControlCluster.Node;
 import dev.portolan.model.control.ControlCluster.Progress;
 import dev.portolan.model.control.ControlCluster.Role;
@@ -17,10 +17,10 @@ import java.util.Optional;
 
 class ClusterViewsTest {
     @Test
-    void aLeaderSaysHowTheOthersAreDoing() {
-        View view = ClusterViews.of(MembershipRulesTest.leading("a b:20 c:silent d:joining"));
+    void leaderReportsProgressOfEveryNode() {
+        View view = ClusterViews.of(MembershipRulesTest.leaderStatus("a b:20 c:silent d:joining"));
 
-        assertThat(view.isLeaders()).isTrue();
+        assertThat(view.isFromLeader()).isTrue();
         assertThat(view.nodes())
                 .extracting(Node::role)
                 .containsExactly(Role.LEADER, Role.VOTER, Role.VOTER, Role.JOINING);
@@ -34,22 +34,22 @@ class ClusterViewsTest {
     }
 
     @Test
-    void aFollowerKnowsOnlyWhoIsThere() {
-        Status leader = MembershipRulesTest.leading("a b");
+    void followerReportsRolesWithoutProgress() {
+        RaftStatus leader = MembershipRulesTest.leaderStatus("a b");
         View view =
                 ClusterViews.of(
-                        new Status(
+                        new RaftStatus(
                                 new NodeName("b"),
-                                Status.Role.FOLLOWER,
+                                RaftStatus.Role.FOLLOWER,
                                 leader.term(),
                                 leader.leader(),
-                                leader.committed(),
-                                leader.last(),
-                                leader.members(),
-                                leader.since(),
+                                leader.commitIndex(),
+                                leader.lastLog(),
+                                leader.membership(),
+                                leader.membershipIndex(),
                                 Map.of()));
 
-        assertThat(view.isLeaders()).isFalse();
+        assertThat(view.isFromLeader()).isFalse();
         assertThat(view.nodes()).extracting(Node::role).containsExactly(Role.LEADER, Role.VOTER);
         assertThat(view.nodes()).extracting(Node::progress).containsOnly(Optional.empty());
     }

@@ -3,11 +3,11 @@ package dev.portolan.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.raft.Member;
-import dev.portolan.control.raft.Members;
-import dev.portolan.control.raft.Position;
-import dev.portolan.control.raft.Status;
-import dev.portolan.control.raft.Status.Progress;
+import dev.portolan.control.raft.RaftMember;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftStatus;
+import dev.portolan.control.raft.RaftStatus.Progress;
 import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.control.ControlCluster.Refused.Reason;
 import dev.portolan.model.control.NodeAddress;
@@ -27,8 +27,8 @@ import java.util.Optional;
  * Tests the membership rules on clusters written as {@code a b:200000 c:silent d:joining}. The first node is the leader, at index 1,000,000. A suffix gives a node's lag in entries, or its state.
  */
 class MembershipRulesTest {
-    private static final long LAST = 1_000_000;
-    private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final long LAST_INDEX = 1_000_000;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     @ParameterizedTest
     @CsvSource(
@@ -57,16 +57,16 @@ class MembershipRulesTest {
                     a b c:200000               | b      | true  | -
                     a b c:9000                 | b      | false | -
                     """)
-    void aNodeMayGoWhereTheOthersCanGoOn(
-            String cluster, String removed, boolean force, String refusal) {
-        Ruling<Members> ruling =
-                MembershipRules.remove(leading(cluster), new NodeName(removed), force, SILENCE);
+    void allowsRemovalOnlyIfQuorumRemains(
+            String cluster, String removed, boolean force, String expectedError) {
+        MembershipDecision<RaftMembership> decision =
+                MembershipRules.remove(leaderStatus(cluster), new NodeName(removed), force, ELECTION_TIMEOUT);
 
-        if (refusal == null) {
-            assertThat(granted(ruling))
-                    .isEqualTo(leading(cluster).members().without(new NodeName(removed)));
+        if (expectedError == null) {
+            assertThat(allowed(decision))
+                    .isEqualTo(leaderStatus(cluster).membership().without(new NodeName(removed)));
         } else {
-            assertThat(refused(ruling).why()).contains(refusal);
+            assertThat(refused(decision).message()).contains(expectedError);
         }
     }
 
@@ -81,50 +81,50 @@ class MembershipRulesTest {
                     a b c d e f | g    | 10.0.0.7 | 7443 | UNSAFE | remove one first
                     a           | b    | 0.0.0.0  | 7443 | UNSAFE | is a wildcard address
                     """)
-    void aNodeThatIsAddedNeedsANameAndAnAddressOfItsOwn(
-            String cluster, String name, String host, int port, Reason reason, String words) {
-        Refused refused = refused(MembershipRules.add(leading(cluster), address(name, host, port)));
+    void rejectsDuplicateUnreachableOrExcessNode(
+            String cluster, String name, String host, int port, Reason reason, String expectedMessage) {
+        Refused refused = refused(MembershipRules.add(leaderStatus(cluster), address(name, host, port)));
 
         assertThat(refused.reason()).isEqualTo(reason);
-        assertThat(refused.why()).contains(words);
+        assertThat(refused.message()).contains(expectedMessage);
     }
 
     @Test
-    void aNodeThatIsAddedDoesNotVoteYet() {
-        Members next = granted(MembershipRules.add(leading("a"), address("b", "10.0.0.2", 7443)));
+    void addsNodeAsLearner() {
+        RaftMembership next = allowed(MembershipRules.add(leaderStatus("a"), address("b", "10.0.0.2", 7443)));
 
         assertThat(next).hasToString("a,b (joining)");
     }
 
     @Test
-    void nobodyCanJoinANodeThatOnlyItsOwnMachineReaches() {
-        Status alone = at(leading("a"), new NodeAddress(new NodeName("a"), "127.0.0.1", 7443));
+    void rejectsRemoteNodeWhileLeaderIsOnLoopback() {
+        RaftStatus singleNode = singleNodeAt(leaderStatus("a"), new NodeAddress(new NodeName("a"), "127.0.0.1", 7443));
 
-        assertThat(refused(MembershipRules.add(alone, address("b", "10.0.0.2", 7443))).why())
+        assertThat(refused(MembershipRules.add(singleNode, address("b", "10.0.0.2", 7443))).message())
                 .isEqualTo(
                         "a is at 127.0.0.1, where b cannot reach it: set its control.raft to a routable address and restart it");
-        assertThat(granted(MembershipRules.add(alone, address("b", "127.0.0.1", 7444))).all())
+        assertThat(allowed(MembershipRules.add(singleNode, address("b", "127.0.0.1", 7444))).all())
                 .hasSize(2);
     }
 
     @Test
-    void aNodeThatIsAloneMayMove() {
+    void singleNodeMayChangeItsAddress() {
         NodeAddress moved = new NodeAddress(new NodeName("a"), "10.0.0.9", 7443);
 
-        assertThat(MembershipRules.atOwnAddress(leading("a"), moved))
-                .contains(new Members(List.of(new Member(moved, true, 1))));
-        assertThat(MembershipRules.atOwnAddress(at(leading("a"), moved), moved)).isEmpty();
-        assertThat(MembershipRules.atOwnAddress(leading("a b"), moved)).isEmpty();
+        assertThat(MembershipRules.updateSingleNodeAddress(leaderStatus("a"), moved))
+                .contains(new RaftMembership(List.of(new RaftMember(moved, true, 1))));
+        assertThat(MembershipRules.updateSingleNodeAddress(singleNodeAt(leaderStatus("a"), moved), moved)).isEmpty();
+        assertThat(MembershipRules.updateSingleNodeAddress(leaderStatus("a b"), moved)).isEmpty();
     }
 
     @Test
-    void oneChangeAtATime() {
-        Status busy = changing(leading("a b c"));
+    void rejectsChangeWhileAnotherIsUncommitted() {
+        RaftStatus busy = withPendingChange(leaderStatus("a b c"));
 
         assertThat(refused(MembershipRules.add(busy, address("d", "10.0.0.4", 7443))).reason())
                 .isEqualTo(Reason.BUSY);
         assertThat(
-                        refused(MembershipRules.remove(busy, new NodeName("b"), false, SILENCE))
+                        refused(MembershipRules.remove(busy, new NodeName("b"), false, ELECTION_TIMEOUT))
                                 .reason())
                 .isEqualTo(Reason.BUSY);
     }
@@ -147,49 +147,49 @@ class MembershipRulesTest {
                     a b c:joining     | c  | -          | c does not vote yet
                     a b c:silent      | c  | -          | c cannot become leader: c has been silent for 12 s
                     """)
-    void aNodeThatHasEverythingTakesOver(
-            String cluster, String to, String successor, String refusal) {
-        Ruling<NodeName> ruling =
-                MembershipRules.successor(
-                        leading(cluster), Optional.ofNullable(to).map(NodeName::new), SILENCE);
+    void transfersLeadershipOnlyToReadyVoter(
+            String cluster, String to, String expectedLeader, String expectedError) {
+        MembershipDecision<NodeName> decision =
+                MembershipRules.chooseTransferee(
+                        leaderStatus(cluster), Optional.ofNullable(to).map(NodeName::new), ELECTION_TIMEOUT);
 
-        if (refusal == null) {
-            assertThat(granted(ruling)).hasToString(successor);
+        if (expectedError == null) {
+            assertThat(allowed(decision)).hasToString(expectedLeader);
         } else {
-            assertThat(refused(ruling).why()).contains(refusal);
+            assertThat(refused(decision).message()).contains(expectedError);
         }
     }
 
     @Test
-    void aFollowerIsNotAsked() {
-        Status leader = leading("a b");
-        Status follower =
-                new Status(
+    void rejectsStatusOfFollower() {
+        RaftStatus leader = leaderStatus("a b");
+        RaftStatus follower =
+                new RaftStatus(
                         new NodeName("b"),
-                        Status.Role.FOLLOWER,
+                        RaftStatus.Role.FOLLOWER,
                         3,
                         leader.leader(),
-                        LAST,
-                        leader.last(),
-                        leader.members(),
+                        LAST_INDEX,
+                        leader.lastLog(),
+                        leader.membership(),
                         1,
                         Map.of());
 
         assertThatThrownBy(
-                        () -> MembershipRules.remove(follower, new NodeName("a"), false, SILENCE))
+                        () -> MembershipRules.remove(follower, new NodeName("a"), false, ELECTION_TIMEOUT))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    static Status leading(String cluster) {
-        Members members = Members.NONE;
+    static RaftStatus leaderStatus(String cluster) {
+        RaftMembership membership = RaftMembership.NONE;
         Map<NodeName, Progress> progress = new HashMap<>();
-        for (String word : cluster.split(" ")) {
-            NodeName id = new NodeName(word.substring(0, 1));
-            String state = word.substring(Math.min(2, word.length()));
-            int number = members.all().size() + 1;
-            members =
-                    members.with(
-                            new Member(
+        for (String spec : cluster.split(" ")) {
+            NodeName id = new NodeName(spec.substring(0, 1));
+            String state = spec.substring(Math.min(2, spec.length()));
+            int number = membership.all().size() + 1;
+            membership =
+                    membership.with(
+                            new RaftMember(
                                     new NodeAddress(id, "10.0.0." + number, 7443),
                                     !state.equals("joining"),
                                     number));
@@ -197,46 +197,46 @@ class MembershipRulesTest {
                 progress.put(id, progress(state));
             }
         }
-        return new Status(
+        return new RaftStatus(
                 new NodeName("a"),
-                Status.Role.LEADER,
+                RaftStatus.Role.LEADER,
                 3,
                 Optional.of(new NodeName("a")),
-                LAST,
-                new Position(LAST, 3),
-                members,
+                LAST_INDEX,
+                new LogPosition(LAST_INDEX, 3),
+                membership,
                 1,
                 progress);
     }
 
     private static Progress progress(String state) {
         return switch (state) {
-            case "silent" -> new Progress(LAST, Duration.ofSeconds(12).toNanos());
+            case "silent" -> new Progress(LAST_INDEX, Duration.ofSeconds(12).toNanos());
             case "new" -> new Progress(0, 0);
             case "joining" -> new Progress(500_000, 0);
-            case "" -> new Progress(LAST, 0);
-            default -> new Progress(LAST - Long.parseLong(state), 0);
+            case "" -> new Progress(LAST_INDEX, 0);
+            default -> new Progress(LAST_INDEX - Long.parseLong(state), 0);
         };
     }
 
-    private static Status at(Status status, NodeAddress peer) {
-        return changed(status, new Members(List.of(new Member(peer, true, 1))), status.since());
+    private static RaftStatus singleNodeAt(RaftStatus status, NodeAddress peer) {
+        return withMembership(status, new RaftMembership(List.of(new RaftMember(peer, true, 1))), status.membershipIndex());
     }
 
-    private static Status changing(Status status) {
-        return changed(status, status.members(), LAST + 1);
+    private static RaftStatus withPendingChange(RaftStatus status) {
+        return withMembership(status, status.membership(), LAST_INDEX + 1);
     }
 
-    private static Status changed(Status status, Members members, long since) {
-        return new Status(
+    private static RaftStatus withMembership(RaftStatus status, RaftMembership membership, long membershipIndex) {
+        return new RaftStatus(
                 status.self(),
                 status.role(),
                 status.term(),
                 status.leader(),
-                status.committed(),
-                status.last(),
-                members,
-                since,
+                status.commitIndex(),
+                status.lastLog(),
+                membership,
+                membershipIndex,
                 status.progress());
     }
 
@@ -244,15 +244,15 @@ class MembershipRulesTest {
         return new NodeAddress(new NodeName(name), host, port);
     }
 
-    private static <T> T granted(Ruling<T> ruling) {
-        return switch (ruling) {
-            case Ruling.Granted<T> granted -> granted.next();
-            case Ruling.Denied<T> denied -> throw new AssertionError(denied.refusal().why());
+    private static <T> T allowed(MembershipDecision<T> decision) {
+        return switch (decision) {
+            case MembershipDecision.Allowed<T> allowed -> allowed.value();
+            case MembershipDecision.Denied<T> denied -> throw new AssertionError(denied.refusal().message());
         };
     }
 
-    private static Refused refused(Ruling<?> ruling) {
-        assertThat(ruling).isInstanceOf(Ruling.Denied.class);
-        return ((Ruling.Denied<?>) ruling).refusal();
+    private static Refused refused(MembershipDecision<?> decision) {
+        assertThat(decision).isInstanceOf(MembershipDecision.Denied.class);
+        return ((MembershipDecision.Denied<?>) decision).refusal();
     }
 }

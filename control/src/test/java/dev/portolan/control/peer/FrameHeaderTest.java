@@ -18,28 +18,28 @@ class FrameHeaderTest {
     private static final FrameHeader HEADER = new FrameHeader(FrameType.REPLY, 9, 4_711, 1L << 40);
 
     @Test
-    void comesBackAsItWas() throws IOException {
+    void roundTrips() throws IOException {
         assertThat(bytes()).hasSize(FrameHeader.BYTES);
         assertThat(read(bytes())).isEqualTo(HEADER);
     }
 
     @Test
-    void anotherVersionIsNamedBesideOurs() {
-        assertThatThrownBy(() -> read(with(0, 1)))
-                .isInstanceOf(MalformedException.class)
+    void versionMismatchNamesBothVersions() {
+        assertThatThrownBy(() -> read(headerWithByte(0, 1)))
+                .isInstanceOf(WireFormatException.class)
                 .hasMessage("a frame of version 1; this node speaks version 2");
     }
 
     @Test
-    void whatIsUnknownIsRefused() {
-        assertThatThrownBy(() -> read(with(1, 9))).hasMessageContaining("unknown type 9");
-        assertThatThrownBy(() -> read(with(3, 7))).hasMessageContaining("7 in the reserved byte");
+    void rejectsUnknownTypeAndNonZeroReservedByte() {
+        assertThatThrownBy(() -> read(headerWithByte(1, 9))).hasMessageContaining("unknown type 9");
+        assertThatThrownBy(() -> read(headerWithByte(3, 7))).hasMessageContaining("7 in the reserved byte");
     }
 
     @Test
-    void aFrameBeyondTheBoundIsRefusedBeforeItIsRead() throws IOException {
+    void rejectsOversizedFrameBeforeReadingPayload() throws IOException {
         byte[] large = bytes();
-        ByteBuffer.wrap(large).putInt(4, FrameHeader.LARGEST_PAYLOAD + 1);
+        ByteBuffer.wrap(large).putInt(4, FrameHeader.MAX_PAYLOAD_BYTES + 1);
         byte[] negative = bytes();
         ByteBuffer.wrap(negative).putInt(4, -1);
 
@@ -48,7 +48,7 @@ class FrameHeaderTest {
     }
 
     @Test
-    void bytesAtRandomAreAHeaderWithinTheBoundOrRefused() throws IOException {
+    void randomBytesAreRejectedOrYieldBoundedLength() throws IOException {
         RandomGenerator random = new SplittableRandom(7);
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = new byte[FrameHeader.BYTES];
@@ -59,14 +59,14 @@ class FrameHeaderTest {
                 bytes[3] = 0;
             }
             try {
-                assertThat(read(bytes).length()).isBetween(0, FrameHeader.LARGEST_PAYLOAD);
-            } catch (MalformedException e) {
+                assertThat(read(bytes).length()).isBetween(0, FrameHeader.MAX_PAYLOAD_BYTES);
+            } catch (WireFormatException e) {
                 assertThat(e).hasMessageStartingWith("a frame");
             }
         }
     }
 
-    private static byte[] with(int position, int value) throws IOException {
+    private static byte[] headerWithByte(int position, int value) throws IOException {
         byte[] bytes = bytes();
         bytes[position] = (byte) value;
         return bytes;

@@ -39,33 +39,33 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509TrustManager;
 
 class PeerTransportIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration DAY = Duration.ofDays(1);
     private static final MessageKind ECHO = new MessageKind(100, "echo", 64, 64);
     private static final MessageKind LARGER_ECHO = new MessageKind(100, "echo", 1024, 1024);
     private static final MessageKind UNKNOWN = new MessageKind(101, "unregistered", 64, 64);
-    private static final TestAuthority AUTHORITY = new TestAuthority("CN=ours");
+    private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=ours");
 
     private final Map<NodeName, NodeAddress> peers = Map.of(id("a"), peer("a"), id("b"), peer("b"));
-    private final Deque<PeerTransport> opened = new ArrayDeque<>();
+    private final Deque<PeerTransport> transports = new ArrayDeque<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
-    void listen() {
+    void captureLogs() {
         log.start();
         ((Logger) LoggerFactory.getLogger("dev.portolan.control.peer")).addAppender(log);
     }
 
     @AfterEach
     void close() {
-        opened.forEach(PeerTransport::close);
+        transports.forEach(PeerTransport::close);
         ((Logger) LoggerFactory.getLogger("dev.portolan.control.peer")).detachAppender(log);
     }
 
     @Test
-    void aRequestIsAnsweredOrTheReasonComesBack() throws Exception {
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
-        start("b", AUTHORITY.of("north", "b"));
+    void returnsReplyOrHandlerFailure() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", AUTHORITY.sourceFor("north", "b"));
 
         assertThat(echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS)).isEqualTo("hello");
         assertThat(failure(echo(a, ECHO, "fail")))
@@ -75,41 +75,41 @@ class PeerTransportIT {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsTurnedAwayInWordsAtBothEnds() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        shown.set(AUTHORITY.credentials("portolan://south/a", DAY));
+    void rejectsNodeOfAnotherClusterWithReasonOnBothSides() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        presented.set(AUTHORITY.issue("portolan://south/a", DAY));
 
-        assertRefused(a, "portolan://south/a belongs to another control cluster; this one is north");
+        assertRejected(a, "portolan://south/a belongs to another control cluster; this one is north");
     }
 
     @Test
-    void aNodeThatIsNoPeerIsTurnedAway() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        shown.set(AUTHORITY.credentials("portolan://north/c", DAY));
+    void rejectsNodeOutsidePeerList() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        presented.set(AUTHORITY.issue("portolan://north/c", DAY));
 
-        assertRefused(a, "portolan://north/c is not one of this cluster's nodes, [a, b]");
+        assertRejected(a, "portolan://north/c is not one of this cluster's nodes, [a, b]");
     }
 
     @Test
-    void aCertificateThatNamesNoNodeIsTurnedAway() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        shown.set(AUTHORITY.credentials("https://example.com/", DAY));
+    void rejectsCertificateWithoutNodeIdentity() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        presented.set(AUTHORITY.issue("https://example.com/", DAY));
 
-        assertRefused(a, "your certificate names no node; it must have portolan://north/NODE");
+        assertRejected(a, "your certificate names no node; it must have portolan://north/NODE");
     }
 
     @Test
-    void whoAnswersForAnotherIsTurnedAway() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/b");
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
-        start("b", shown::get);
-        shown.set(AUTHORITY.credentials("portolan://north/a", DAY));
+    void rejectsServerWithWrongIdentity() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/b");
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", presented::get);
+        presented.set(AUTHORITY.issue("portolan://north/a", DAY));
 
         assertThat(failure(echo(a, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
@@ -117,11 +117,11 @@ class PeerTransportIT {
     }
 
     @Test
-    void anExpiredCertificateIsRefusedAtBothEnds() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        shown.set(AUTHORITY.credentials("portolan://north/a", DAY.negated()));
+    void reportsExpiredCertificateOnBothSides() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        presented.set(AUTHORITY.issue("portolan://north/a", DAY.negated()));
 
         assertThat(failure(echo(a, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
@@ -131,15 +131,15 @@ class PeerTransportIT {
     }
 
     @Test
-    void anotherAuthorityIsRefusedAtBothEnds() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        NodeCredentials theirs =
-                new TestAuthority("CN=theirs").credentials("portolan://north/a", DAY);
-        shown.set(
+    void reportsUntrustedAuthorityOnBothSides() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        NodeCredentials foreign =
+                new TestPeerAuthority("CN=theirs").issue("portolan://north/a", DAY);
+        presented.set(
                 new NodeCredentials(
-                        theirs.chain(), theirs.key(), List.of(AUTHORITY.certificate())));
+                        foreign.chain(), foreign.key(), List.of(AUTHORITY.certificate())));
 
         assertThat(failure(echo(a, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
@@ -149,16 +149,16 @@ class PeerTransportIT {
     }
 
     @Test
-    void nobodyEntersWithoutACertificate() throws Exception {
-        start("b", AUTHORITY.of("north", "b"));
+    void rejectsClientWithoutCertificate() throws Exception {
+        start("b", AUTHORITY.sourceFor("north", "b"));
         SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(null, new X509TrustManager[] {new BelievesEverything()}, null);
+        context.init(null, new X509TrustManager[] {new TrustAllCertificates()}, null);
         try (SSLSocket socket =
                 (SSLSocket)
                         context.getSocketFactory()
                                 .createSocket(
                                         InetAddress.getLoopbackAddress(), address("b").port())) {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             assertThatThrownBy(
                             () -> {
                                 socket.startHandshake();
@@ -171,10 +171,10 @@ class PeerTransportIT {
     }
 
     @Test
-    void plainTextIsRefusedByWhoIsCalled() throws Exception {
-        start("b", AUTHORITY.of("north", "b"));
+    void serverRejectsPlaintext() throws Exception {
+        start("b", AUTHORITY.sourceFor("north", "b"));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address("b").port())) {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
             assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(64);
         }
@@ -182,11 +182,11 @@ class PeerTransportIT {
     }
 
     @Test
-    void plainTextIsRefusedByWhoCalls() throws Exception {
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
+    void clientRejectsPlaintext() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
         NodeAddress b = address("b");
         try (ServerSocket plain = new ServerSocket(b.port(), 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> answerInPlainText(plain));
+            Thread.ofVirtual().start(() -> respondInPlaintext(plain));
             assertThat(failure(echo(a, ECHO, "hello")))
                     .isInstanceOf(PeerTransport.NotSentException.class)
                     .hasMessageContaining("node b at 127.0.0.1:" + b.port())
@@ -195,51 +195,51 @@ class PeerTransportIT {
     }
 
     @Test
-    void aNodeWhoseOwnCertificateIsForAnotherDoesNotStart() {
-        assertThatThrownBy(() -> start("a", AUTHORITY.of("north", "b")))
+    void failsToStartWithWrongOrExpiredCertificate() {
+        assertThatThrownBy(() -> start("a", AUTHORITY.sourceFor("north", "b")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
                         "the certificate of this node is for portolan://north/b; it must have portolan://north/a as its only subject alternative name of that form");
-        NodeCredentials expired = AUTHORITY.credentials("portolan://north/a", DAY.negated());
+        NodeCredentials expired = AUTHORITY.issue("portolan://north/a", DAY.negated());
         assertThatThrownBy(() -> start("a", () -> expired))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("has expired");
     }
 
     @Test
-    void aRenewedCertificateNeedsNoRestart() throws Exception {
-        AtomicReference<NodeCredentials> shown = shown("portolan://north/a");
-        PeerTransport a = start("a", shown::get);
-        start("b", AUTHORITY.of("north", "b"));
-        shown.set(AUTHORITY.credentials("portolan://north/a", DAY.negated()));
+    void usesRenewedCertificateWithoutRestart() throws Exception {
+        AtomicReference<NodeCredentials> presented = replaceableCredentials("portolan://north/a");
+        PeerTransport a = start("a", presented::get);
+        start("b", AUTHORITY.sourceFor("north", "b"));
+        presented.set(AUTHORITY.issue("portolan://north/a", DAY.negated()));
         assertThat(failure(echo(a, ECHO, "hello"))).hasMessageContaining("refused");
 
-        shown.set(AUTHORITY.credentials("portolan://north/a", DAY));
+        presented.set(AUTHORITY.issue("portolan://north/a", DAY));
 
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> echo(a, ECHO, "again").get(5, TimeUnit.SECONDS).equals("again"));
     }
 
     @Test
-    void anUnknownKindIsRefusedInWordsAndEndsTheConnection() throws Exception {
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
-        start("b", AUTHORITY.of("north", "b"));
+    void rejectsUnknownMessageKindAndReconnects() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", AUTHORITY.sourceFor("north", "b"));
 
         assertThat(failure(echo(a, UNKNOWN, "hello")))
                 .hasMessageContaining("node b refused")
                 .hasMessageContaining("unknown request kind 101");
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> echo(a, ECHO, "again").get(5, TimeUnit.SECONDS).equals("again"));
     }
 
     @Test
-    void aMessageBeyondTheBoundOfItsKindIsRefusedWhereverItIsMet() throws Exception {
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
-        start("b", AUTHORITY.of("north", "b"));
+    void senderAndReceiverBothEnforceSizeLimit() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", AUTHORITY.sourceFor("north", "b"));
 
         assertThat(failure(echo(a, ECHO, "x".repeat(65))))
                 .isInstanceOf(PeerTransport.NotSentException.class)
@@ -249,9 +249,9 @@ class PeerTransportIT {
     }
 
     @Test
-    void aReplyThatMakesNoSenseEndsTheConnection() throws Exception {
-        PeerTransport a = start("a", AUTHORITY.of("north", "a"));
-        start("b", AUTHORITY.of("north", "b"));
+    void malformedReplyClosesConnection() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        start("b", AUTHORITY.sourceFor("north", "b"));
 
         assertThat(
                         failure(
@@ -260,40 +260,40 @@ class PeerTransportIT {
                                         ECHO,
                                         "hello".getBytes(UTF_8),
                                         bytes -> {
-                                            throw new MalformedException("no such reply");
+                                            throw new WireFormatException("no such reply");
                                         },
-                                        PATIENCE)))
-                .isInstanceOf(MalformedException.class);
+                                        TIMEOUT)))
+                .isInstanceOf(WireFormatException.class);
         awaitWarning("peer=node b refused=\"no such reply\"");
         awaitWarning("peer=node a refusedUs=\"no such reply\"");
     }
 
-    private void assertRefused(PeerTransport caller, String objection) throws Exception {
+    private void assertRejected(PeerTransport caller, String reason) throws Exception {
         assertThat(failure(echo(caller, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
-                .hasMessageContaining("rejected by the peer: " + objection);
-        awaitWarning(objection);
+                .hasMessageContaining("rejected by the peer: " + reason);
+        awaitWarning(reason);
     }
 
-    private void awaitWarning(String words) {
+    private void awaitWarning(String expectedMessage) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(List.copyOf(log.list))
                                 .extracting(ILoggingEvent::getFormattedMessage)
-                                .anySatisfy(line -> assertThat(line).contains(words)));
+                                .anySatisfy(line -> assertThat(line).contains(expectedMessage)));
     }
 
     private PeerTransport start(String name, CredentialSource credentials) throws IOException {
         PeerTransport transport =
-                PeerTransport.among(peers, new PeerIdentity("north", id(name)), credentials);
-        opened.add(transport);
-        transport.handle(ECHO, PeerTransportIT::answer);
+                PeerTransport.withStaticPeers(peers, new PeerIdentity("north", id(name)), credentials);
+        transports.add(transport);
+        transport.handle(ECHO, PeerTransportIT::handleEcho);
         transport.start();
         return transport;
     }
 
-    private static CompletableFuture<byte[]> answer(byte[] request) {
+    private static CompletableFuture<byte[]> handleEcho(byte[] request) {
         return new String(request, UTF_8).equals("fail")
                 ? CompletableFuture.failedFuture(new IllegalStateException("asked to fail"))
                 : CompletableFuture.completedFuture(request);
@@ -302,7 +302,7 @@ class PeerTransportIT {
     private static CompletableFuture<String> echo(
             PeerTransport caller, MessageKind kind, String text) {
         return caller.call(
-                id("b"), kind, text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8), PATIENCE);
+                id("b"), kind, text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8), TIMEOUT);
     }
 
     private static Throwable failure(CompletableFuture<?> reply) throws Exception {
@@ -313,11 +313,11 @@ class PeerTransportIT {
         }
     }
 
-    private static AtomicReference<NodeCredentials> shown(String uri) {
-        return new AtomicReference<>(AUTHORITY.credentials(uri, DAY));
+    private static AtomicReference<NodeCredentials> replaceableCredentials(String uri) {
+        return new AtomicReference<>(AUTHORITY.issue(uri, DAY));
     }
 
-    private static void answerInPlainText(ServerSocket plain) {
+    private static void respondInPlaintext(ServerSocket plain) {
         try (Socket socket = plain.accept()) {
             socket.getOutputStream().write("I speak no TLS, whoever you are".getBytes(UTF_8));
             assertThat(socket.getInputStream().read()).isNotNegative();
@@ -342,7 +342,7 @@ class PeerTransportIT {
         }
     }
 
-    private static final class BelievesEverything implements X509TrustManager {
+    private static final class TrustAllCertificates implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -2,7 +2,7 @@ package dev.portolan.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,23 +13,23 @@ class ClusterDigestTest {
     private static final ClusterDigest FULL = digest(cluster(100));
 
     @Test
-    void aClusterThatFillsUpIsNoReasonToDecideAgain() {
+    void shrinkingFreeCapacityDoesNotTriggerRescheduling() {
         assertThat(FULL).isNotEqualTo(EMPTY);
         assertThat(FULL.isSameOrFullerThan(EMPTY)).isTrue();
     }
 
     @Test
-    void newRoomOrAnyOtherChangeIs() {
+    void freedCapacityOrAnotherChangeTriggersRescheduling() {
         assertThat(EMPTY.isSameOrFullerThan(FULL)).isFalse();
         assertThat(digest(cluster(100).withLabel("tier", "edge")).isSameOrFullerThan(EMPTY))
                 .isFalse();
     }
 
-    private static ClusterFixture cluster(long freeMillicores) {
-        return ClusterFixture.aCluster("fra").withFree(1, 8, freeMillicores);
+    private static MemberClusterFixture cluster(long freeMillicores) {
+        return MemberClusterFixture.aCluster("fra").withFreeCpu(1, 8, freeMillicores);
     }
 
-    private static ClusterDigest digest(ClusterFixture cluster) {
+    private static ClusterDigest digest(MemberClusterFixture cluster) {
         return ClusterDigest.of(cluster.build(), Optional.empty());
     }
 }

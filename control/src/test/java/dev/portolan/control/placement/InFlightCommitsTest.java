@@ -1,16 +1,16 @@
 package dev.portolan.control.placement;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.state.Applied;
-import dev.portolan.control.state.Command;
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.Result;
+import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -28,12 +28,12 @@ import java.util.Optional;
  * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are applied by hand to control their order.
  */
 final class InFlightCommitsTest {
-    private final PlacementLoop loop = new PlacementLoop(new Nearest());
+    private final SchedulingLoop loop = new SchedulingLoop(new FirstFitDecider());
     private FederationState state =
-            new Story(new Nearest())
+            new SchedulingLoopHarness(new FirstFitDecider())
                     .with(aCluster("fra").withCores(8))
                     .with(aPolicy("all"))
-                    .apply(Manifests.deployment("batch", 1, "6"))
+                    .apply(SchedulingManifests.deployment("batch", 1, "6"))
                     .state();
 
     InFlightCommitsTest() {
@@ -41,52 +41,52 @@ final class InFlightCommitsTest {
                 state.types().stream()
                         .flatMap(type -> state.list(type, Namespace.NONE).stream())
                         .toList();
-        step(new Input.Listed(state.revision(), objects));
-        step(new Input.Led(Optional.of(new Term(state.term().value() + 1))));
+        step(new SchedulingInput.Listed(state.revision(), objects));
+        step(new SchedulingInput.LeadershipChanged(Optional.of(new Term(state.term().value() + 1))));
     }
 
     @Test
     void releasedCapacityIsFreeOnlyOnceTheReleaseIsCommitted() {
-        Effect.Commit release = scale("batch", 0).getFirst();
+        SchedulingEffect.Commit release = scale("batch", 0).getFirst();
         assertThat(fits("6")).as("the release may still be refused as stale").isFalse();
 
-        step(new Input.Changed(apply(new Command.CommitPlan(release.commit())).events()));
+        step(new SchedulingInput.Changed(apply(new StoreCommand.CommitPlan(release.commit())).events()));
         assertThat(fits("6")).isTrue();
     }
 
     @Test
-    void aLateAnswerDoesNotReleaseTheReservationOfTheNextDecision() {
-        Effect.Commit first = scale("batch", 0).getFirst();
-        Applied applied = apply(new Command.CommitPlan(first.commit()));
-        step(new Input.Changed(applied.events()));
+    void lateCommitResultDoesNotReleaseReservationOfNextDecision() {
+        SchedulingEffect.Commit first = scale("batch", 0).getFirst();
+        StateTransition stateTransition = apply(new StoreCommand.CommitPlan(first.commit()));
+        step(new SchedulingInput.Changed(stateTransition.events()));
         assertThat(scale("batch", 1)).hasSize(1);
 
-        step(new Input.Answered(first, ((Result.Planned) applied.result()).outcome()));
+        step(new SchedulingInput.CommitCompleted(first, ((StoreResult.PlanResult) stateTransition.result()).outcome()));
         assertThat(fits("6")).isFalse();
     }
 
     private boolean fits(String cpu) {
-        var answer = loop.preview(Manifests.deployment("urgent", 1, cpu), ClusterFixture.SINCE);
-        return ((PlacementPreview.Planned) answer).plan().unplaced() == 0;
+        var result = loop.preview(SchedulingManifests.deployment("urgent", 1, cpu), MemberClusterFixture.TRANSITION_TIME);
+        return ((PlacementPreview.Planned) result).plan().unplaced() == 0;
     }
 
-    private List<Effect.Commit> scale(String name, int replicas) {
-        Document template = Manifests.deployment(name, replicas, "6");
+    private List<SchedulingEffect.Commit> scale(String name, int replicas) {
+        Document template = SchedulingManifests.deployment(name, replicas, "6");
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, template.namespace(), name);
         Write update = new Write.Update(key, template, Optional.empty());
-        return step(new Input.Changed(apply(new Command.Transact(List.of(update))).events()));
+        return step(new SchedulingInput.Changed(apply(new StoreCommand.Transact(List.of(update))).events()));
     }
 
-    private Applied apply(Command command) {
-        Applied applied = state.apply(command);
-        state = applied.next();
-        return applied;
+    private StateTransition apply(StoreCommand command) {
+        StateTransition stateTransition = state.apply(command);
+        state = stateTransition.next();
+        return stateTransition;
     }
 
-    private List<Effect.Commit> step(Input input) {
-        return loop.step(List.of(input), ClusterFixture.SINCE).effects().stream()
-                .filter(Effect.Commit.class::isInstance)
-                .map(Effect.Commit.class::cast)
+    private List<SchedulingEffect.Commit> step(SchedulingInput input) {
+        return loop.step(List.of(input), MemberClusterFixture.TRANSITION_TIME).effects().stream()
+                .filter(SchedulingEffect.Commit.class::isInstance)
+                .map(SchedulingEffect.Commit.class::cast)
                 .toList();
     }
 }

@@ -28,7 +28,7 @@ class ObjectReferencesTest {
                     'serviceAccount': 'a'                                                     | serviceaccounts a
                     'serviceAccountName': 'default', 'imagePullSecrets': [{'name': 'a'}]      | secrets a
                     """)
-    void findsWhatAPodNames(String podSpec, String expected) {
+    void findsObjectsReferencedByPodSpec(String podSpec, String expected) {
         assertThat(ObjectReferences.of(job(podSpec), _ -> Optional.empty()))
                 .map(Object::toString)
                 .containsExactly(expected);

@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,124 +24,124 @@ class RetainedVolumesTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
 
-    private final Nearest decider = new Nearest();
-    private final Document orders = Manifests.statefulSet("orders", "fast");
-    private final Story story =
-            new Story(decider)
+    private final FirstFitDecider decider = new FirstFitDecider();
+    private final Document orders = SchedulingManifests.statefulSet("orders", "fast");
+    private final SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(decider)
                     .with(aCluster("fra"), aCluster("lon"))
                     .with(aPolicy("all").selecting("apps/v1", "StatefulSet"))
                     .apply(orders);
 
     @Test
     void remembersTheVolumesOfAWorkloadThatWasScaledToZero() {
-        story.apply(orders.edit(root -> root.withObject("/spec").put("replicas", 0)));
-        story.preview(orders);
-        assertThat(decider.asked.getLast().pinnedByVolumes()).isEqualTo(Map.of(FRA, 1));
+        harness.apply(orders.edit(root -> root.withObject("/spec").put("replicas", 0)));
+        harness.preview(orders);
+        assertThat(decider.requests.getLast().pinnedByVolumes()).isEqualTo(Map.of(FRA, 1));
     }
 
     @Test
     void aPreferredMemberDoesNotPullAWorkloadAwayFromItsData() {
-        story.apply(Manifests.protectedApplication("orders", "lon", ""));
-        assertThat(story.shares("orders-statefulset")).isEqualTo(Map.of("fra", 1));
+        harness.apply(SchedulingManifests.protectedApplication("orders", "lon", ""));
+        assertThat(harness.replicasByCluster("orders-statefulset")).isEqualTo(Map.of("fra", 1));
     }
 
     @Test
     void remembersTheVolumesWhileNoPolicySelectsTheWorkload() {
-        story.delete(aPolicy("all").document());
-        assertThat(story.shares("orders-statefulset")).isEmpty();
-        assertThat(story.find("orders-statefulset").orElseThrow().spec().replicas()).isZero();
+        harness.delete(aPolicy("all").document());
+        assertThat(harness.replicasByCluster("orders-statefulset")).isEmpty();
+        assertThat(harness.findPlacement("orders-statefulset").orElseThrow().spec().replicas()).isZero();
 
-        int commits = story.commits();
-        story.with(aCluster("ams"));
-        assertThat(story.commits()).isEqualTo(commits);
+        int commits = harness.commitCount();
+        harness.with(aCluster("ams"));
+        assertThat(harness.commitCount()).isEqualTo(commits);
 
-        decider.asked.clear();
-        story.with(aPolicy("new").selecting("apps/v1", "StatefulSet"));
-        assertThat(decider.asked.getFirst().pinnedByVolumes()).isEqualTo(Map.of(FRA, 1));
+        decider.requests.clear();
+        harness.with(aPolicy("new").selecting("apps/v1", "StatefulSet"));
+        assertThat(decider.requests.getFirst().pinnedByVolumes()).isEqualTo(Map.of(FRA, 1));
     }
 
     @Test
-    void deletesTheRecordWithTheWorkload() {
-        story.delete(aPolicy("all").document()).delete(orders);
-        assertThat(story.find("orders-statefulset")).isEmpty();
+    void deletesStoppedPlacementWhenWorkloadIsDeleted() {
+        harness.delete(aPolicy("all").document()).delete(orders);
+        assertThat(harness.findPlacement("orders-statefulset")).isEmpty();
     }
 
     @Test
-    void keepsNoRecordOfAWorkloadWithoutClaims() {
+    void keepsNoPlacementForUnselectedWorkloadWithoutClaims() {
         Document policy = aPolicy("web").selecting("apps/v1", "Deployment").document();
-        story.apply(policy, Manifests.deployment("web", 1, "100m"));
-        assertThat(story.find("web-deployment")).isPresent();
-        assertThat(story.delete(policy).find("web-deployment")).isEmpty();
+        harness.apply(policy, SchedulingManifests.deployment("web", 1, "100m"));
+        assertThat(harness.findPlacement("web-deployment")).isPresent();
+        assertThat(harness.delete(policy).findPlacement("web-deployment")).isEmpty();
     }
 
     @Test
     void findsTheOtherUsersOfAClaimWithinOneBatch() {
-        story.with(aPolicy("web").selecting("apps/v1", "Deployment"));
-        decider.asked.clear();
-        story.apply(mounting("a", "pages"), mounting("b", "pages"), mounting("c", "logs"));
-        assertThat(decider.asked.subList(0, 3))
+        harness.with(aPolicy("web").selecting("apps/v1", "Deployment"));
+        decider.requests.clear();
+        harness.apply(deploymentMounting("a", "pages"), deploymentMounting("b", "pages"), deploymentMounting("c", "logs"));
+        assertThat(decider.requests.subList(0, 3))
                 .extracting(request -> request.claims().shared())
                 .containsExactly(Map.of(), Map.of("pages", Set.of(FRA)), Map.of());
 
-        story.delete(mounting("a", "pages"))
-                .delete(mounting("b", "pages"))
-                .preview(mounting("b", "pages"));
-        assertThat(decider.asked.getLast().claims().shared()).isEmpty();
+        harness.delete(deploymentMounting("a", "pages"))
+                .delete(deploymentMounting("b", "pages"))
+                .preview(deploymentMounting("b", "pages"));
+        assertThat(decider.requests.getLast().claims().shared()).isEmpty();
     }
 
     @Test
     void aRecreatedStatefulSetFindsTheClaimsOfItsOwnNameAndOrdinals() {
-        story.delete(orders)
+        harness.delete(orders)
                 .apply(
-                        holding("lon", "shop", "data-orders-1", "data-orders-2-0", "data-orders-7"),
-                        holding("fra", "other", "data-orders-0"));
-        Document four = orders.edit(root -> root.withObject("/spec").put("replicas", 4));
-        assertThat(request(four).pinnedByVolumes()).isEqualTo(Map.of(LON, 2));
+                        memberWithClaims("lon", "shop", "data-orders-1", "data-orders-2-0", "data-orders-7"),
+                        memberWithClaims("fra", "other", "data-orders-0"));
+        Document fourReplicas = orders.edit(root -> root.withObject("/spec").put("replicas", 4));
+        assertThat(requestFor(fourReplicas).pinnedByVolumes()).isEqualTo(Map.of(LON, 2));
         assertThat(
-                        request(
-                                        four.edit(root ->
+                        requestFor(
+                                        fourReplicas.edit(root ->
                                                 root.withObject("/spec/ordinals").put("start", 5)))
                                 .pinnedByVolumes())
                 .isEqualTo(Map.of(LON, 3));
-        story.apply(holding("lon", "shop"));
-        assertThat(request(four).claims()).isEqualTo(ClaimLocations.NONE);
+        harness.apply(memberWithClaims("lon", "shop"));
+        assertThat(requestFor(fourReplicas).claims()).isEqualTo(ClaimLocations.NONE);
     }
 
     @Test
     void anAddedClaimCountsOnlyWhereItIsBound() {
-        story.with(aPolicy("web").selecting("apps/v1", "Deployment"))
-                .apply(Manifests.deployment("web", 1, "100m"), holding("lon", "shop", "pages"));
-        assertThat(story.shares("web-deployment")).containsOnlyKeys("fra");
-        assertThat(request(mounting("web", "pages")).claims().shared())
+        harness.with(aPolicy("web").selecting("apps/v1", "Deployment"))
+                .apply(SchedulingManifests.deployment("web", 1, "100m"), memberWithClaims("lon", "shop", "pages"));
+        assertThat(harness.replicasByCluster("web-deployment")).containsOnlyKeys("fra");
+        assertThat(requestFor(deploymentMounting("web", "pages")).claims().shared())
                 .isEqualTo(Map.of("pages", Set.of(LON)));
     }
 
     @Test
     void aClaimOfTheSameNameElsewhereMovesNoRunningWorkload() {
-        story.with(aPolicy("web").selecting("apps/v1", "Deployment"))
-                .apply(mounting("web", "pages"));
-        story.apply(holding("lon", "shop", "pages", "data-orders-0"));
-        assertThat(request(mounting("web", "pages")).pinnedByVolumes()).containsOnlyKeys(FRA);
-        assertThat(request(orders).pinnedByVolumes()).containsOnlyKeys(FRA);
-        story.apply(holding("fra", "shop", "pages"));
-        assertThat(request(mounting("backup", "pages")).claims().shared())
+        harness.with(aPolicy("web").selecting("apps/v1", "Deployment"))
+                .apply(deploymentMounting("web", "pages"));
+        harness.apply(memberWithClaims("lon", "shop", "pages", "data-orders-0"));
+        assertThat(requestFor(deploymentMounting("web", "pages")).pinnedByVolumes()).containsOnlyKeys(FRA);
+        assertThat(requestFor(orders).pinnedByVolumes()).containsOnlyKeys(FRA);
+        harness.apply(memberWithClaims("fra", "shop", "pages"));
+        assertThat(requestFor(deploymentMounting("backup", "pages")).claims().shared())
                 .isEqualTo(Map.of("pages", Set.of(FRA)));
     }
 
     @Test
-    void unlistedClaimsConcernOnlyWorkloadsThatDoNotRun() {
-        story.apply(holding("lon", "*", "*"));
-        assertThat(request(orders).claims().unlisted()).isEmpty();
-        story.delete(orders);
-        assertThat(request(orders).claims().unlisted()).containsExactly(LON);
+    void truncatedClaimListAffectsOnlyWorkloadsThatAreNotRunning() {
+        harness.apply(memberWithClaims("lon", "*", "*"));
+        assertThat(requestFor(orders).claims().unlisted()).isEmpty();
+        harness.delete(orders);
+        assertThat(requestFor(orders).claims().unlisted()).containsExactly(LON);
     }
 
-    private PlacementRequest request(Document workload) {
-        story.preview(workload);
-        return decider.asked.getLast();
+    private PlacementRequest requestFor(Document workload) {
+        harness.preview(workload);
+        return decider.requests.getLast();
     }
 
-    private static Document holding(String member, String namespace, String... claims) {
+    private static Document memberWithClaims(String member, String namespace, String... claims) {
         return aCluster(member)
                 .document()
                 .edit(root ->
@@ -149,8 +149,8 @@ class RetainedVolumesTest {
                                 .set(namespace, Json.array(List.of(claims))));
     }
 
-    private static Document mounting(String name, String claim) {
-        return Manifests.deployment(name, 1, "100m")
+    private static Document deploymentMounting(String name, String claim) {
+        return SchedulingManifests.deployment(name, 1, "100m")
                 .edit(root ->
                         root.withObject("/spec/template/spec")
                                 .putArray("volumes")

@@ -1,7 +1,7 @@
 package dev.portolan.control.placement;
 
-import static dev.portolan.control.placement.Manifests.deployment;
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.control.placement.SchedulingManifests.deployment;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,9 +38,9 @@ final class TenantIsolationTest {
             aPolicy("all").selecting("apps/v1", "Deployment").document();
     private static final Document WEB = deployment("web", 3, "100m");
 
-    private final Nearest decider = new Nearest();
-    private final Story story =
-            new Story(
+    private final FirstFitDecider decider = new FirstFitDecider();
+    private final SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(
                             (fleet, request, now) -> {
                                 if (request.workload().ref().name().equals("poison")) {
                                     throw new IllegalStateException("a bug");
@@ -53,24 +53,24 @@ final class TenantIsolationTest {
     @Test
     void aStoredCelBombKeepsItsWorkloadsInPlaceUntilItIsCorrected() {
         String bomb = "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9) + "true" + ")".repeat(9);
-        story.apply(
+        harness.apply(
                         POLICY.edit(root ->
                                 root.withObject("/spec/clusterAffinity")
                                         .putArray("celExpressions")
                                         .add(bomb)))
-                .pass(Duration.ofSeconds(5));
+                .advanceTime(Duration.ofSeconds(5));
 
-        assertSetAside("estimated cost");
+        assertWebIsSkipped("estimated cost");
         assertThat(
-                        story.stored("PlacementPolicy", "all")
+                        harness.stored("PlacementPolicy", "all")
                                 .orElseThrow()
                                 .content()
                                 .at("status")
                                 .toString())
                 .contains("Invalid", "estimated cost");
 
-        story.apply(POLICY);
-        assertThat(story.find("web-deployment").orElseThrow().status().conditions())
+        harness.apply(POLICY);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
                 .extracting(Condition::reason)
                 .containsExactly("Placed");
     }
@@ -81,40 +81,40 @@ final class TenantIsolationTest {
                 Arguments.of(deployment("web", 3, "9e15"), "cpu must be between"),
                 Arguments.of(deployment("web", 3, "-1"), "cpu must be between"),
                 Arguments.of(deployment("web", 3, "1", "db,".repeat(513)), "513 services"),
-                Arguments.of(withMany("tolerations", "key"), "tolerations: has"),
-                Arguments.of(withMany("containers", "name"), "1000 entries"),
-                Arguments.of(withMany("imagePullSecrets", "name"), "1001 dependencies"));
+                Arguments.of(withThousandEntries("tolerations", "key"), "tolerations: has"),
+                Arguments.of(withThousandEntries("containers", "name"), "1000 entries"),
+                Arguments.of(withThousandEntries("imagePullSecrets", "name"), "1001 dependencies"));
     }
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("oversizedWorkloads")
     void anOversizedWorkloadKeepsItsPlacementAndOthersArePlaced(
             Document oversized, String message) {
-        story.apply(oversized, deployment("other", 1, "100m"));
+        harness.apply(oversized, deployment("other", 1, "100m"));
 
-        assertSetAside(message);
-        assertThat(story.shares("other-deployment")).containsValue(1);
+        assertWebIsSkipped(message);
+        assertThat(harness.replicasByCluster("other-deployment")).containsValue(1);
     }
 
     @Test
     void aDecisionThatFailsDoesNotStopItsBatch() {
-        story.apply(
+        harness.apply(
                 deployment("a", 1, "100m"),
                 deployment("poison", 1, "100m"),
                 deployment("z", 1, "100m"));
 
-        assertThat(story.shares("a-deployment")).containsValue(1);
-        assertThat(story.shares("z-deployment")).containsValue(1);
-        assertThat(story.told)
-                .filteredOn(tell -> tell.reason().equals("SetAside"))
-                .extracting(tell -> tell.about().key().name())
+        assertThat(harness.replicasByCluster("a-deployment")).containsValue(1);
+        assertThat(harness.replicasByCluster("z-deployment")).containsValue(1);
+        assertThat(harness.events)
+                .filteredOn(event -> event.reason().equals("SetAside"))
+                .extracting(event -> event.involvedObject().key().name())
                 .containsExactly("poison");
     }
 
     @ParameterizedTest
     @CsvSource({"other, 0", "portolan.dev/drained, 1"})
     void aDrainEvictsASetAsideWorkloadUnlessItIsTolerated(String tolerated, int clustersLeft) {
-        story.apply(
+        harness.apply(
                 POLICY.edit(root ->
                         root.withObject("/spec")
                                 .putArray("tolerations")
@@ -123,19 +123,19 @@ final class TenantIsolationTest {
                                 .put("operator", "Exists")));
         setAsideByServices();
 
-        story.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+        harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
 
-        assertThat(story.shares("web-deployment")).hasSize(clustersLeft);
-        assertThat(story.find("web-deployment").orElseThrow().status().conditions())
+        assertThat(harness.replicasByCluster("web-deployment")).hasSize(clustersLeft);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
                 .extracting(Condition::reason)
                 .containsExactly("SetAside");
-        assertThat(story.delete(serviceOfWeb(0)).delete(serviceOfWeb(1)).shares("web-deployment"))
+        assertThat(harness.delete(serviceOfWeb(0)).delete(serviceOfWeb(1)).replicasByCluster("web-deployment"))
                 .containsValue(3);
     }
 
     @Test
     void aDrainDoesNotSeparateASetAsideWorkloadFromItsVolume() {
-        story.apply(
+        harness.apply(
                 WEB.edit(root ->
                         root.withArray("/spec/template/spec/volumes")
                                 .addObject()
@@ -144,9 +144,9 @@ final class TenantIsolationTest {
                                 .put("claimName", "data")));
         setAsideByServices();
 
-        story.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+        harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
 
-        assertSetAside("dependencies");
+        assertWebIsSkipped("dependencies");
     }
 
     @Test
@@ -154,7 +154,7 @@ final class TenantIsolationTest {
         setAsideByServices();
         PlacementDecider full =
                 (fleet, request, now) ->
-                        request.yielded().isEmpty()
+                        request.freedByPreemption().isEmpty()
                                 ? new Plan(
                                         request.workload(),
                                         request.policy(),
@@ -169,8 +169,8 @@ final class TenantIsolationTest {
                                         "no room")
                                 : decider.decide(fleet, request, now);
 
-        Story successor =
-                new Story(full, story.state())
+        SchedulingLoopHarness successor =
+                new SchedulingLoopHarness(full, harness.state())
                         .apply(
                                 deployment("urgent", 1, "100m")
                                         .edit(root ->
@@ -179,12 +179,12 @@ final class TenantIsolationTest {
                                                                 "priorityClassName",
                                                                 "system-cluster-critical")));
 
-        assertThat(successor.shares("web-deployment")).isEqualTo(Map.of("fra", 2));
+        assertThat(successor.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 2));
     }
 
     @Test
     void anEndlessTolerationDoesNotOverflowTheDeadline() {
-        story.apply(
+        harness.apply(
                 POLICY.edit(root ->
                         root.withObject("/spec")
                                 .putArray("tolerations")
@@ -192,29 +192,29 @@ final class TenantIsolationTest {
                                 .put("operator", "Exists")
                                 .put("tolerationSeconds", Long.MAX_VALUE)));
 
-        story.with(aCluster("fra").notReadySince(story.now())).pass(Duration.ofHours(1));
+        harness.with(aCluster("fra").notReadySince(harness.now())).advanceTime(Duration.ofHours(1));
 
-        assertThat(story.shares("web-deployment")).isEqualTo(Map.of("fra", 3));
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 3));
     }
 
     @Test
     void aPolicyChangeCausesNoDecisionsInOtherNamespaces() {
-        decider.asked.clear();
+        decider.requests.clear();
 
-        story.apply(POLICY.edit(root -> root.withObject("/metadata").put("namespace", "other")));
+        harness.apply(POLICY.edit(root -> root.withObject("/metadata").put("namespace", "other")));
 
-        assertThat(decider.asked).isEmpty();
+        assertThat(decider.requests).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"1, 256", "100, 3", "1000000, 1"})
-    void aBacklogLeavesRoomForOtherNamespaces(long cost, int backlogTaken) {
+    void backlogDoesNotStarveOtherNamespaces(long cost, int expectedFromBacklog) {
         var queue = new FairWorkQueue();
         IntStream.range(0, 2_000).forEach(i -> queue.add(key("a", "backlog-" + i)));
         queue.add(key("z", "web"));
 
-        assertThat(queue.take(512, Set.of(), _ -> cost))
-                .hasSize(backlogTaken + 1)
+        assertThat(queue.poll(512, Set.of(), _ -> cost))
+                .hasSize(expectedFromBacklog + 1)
                 .contains(key("z", "web"));
     }
 
@@ -223,8 +223,8 @@ final class TenantIsolationTest {
         var queue = new FairWorkQueue();
         queue.addAll(List.of(key("a", "1"), key("a", "2"), key("b", "1")));
 
-        assertThat(queue.take(1, Set.of(), _ -> 1)).containsExactly(key("a", "1"));
-        assertThat(queue.take(1, Set.of(), _ -> 1)).containsExactly(key("b", "1"));
+        assertThat(queue.poll(1, Set.of(), _ -> 1)).containsExactly(key("a", "1"));
+        assertThat(queue.poll(1, Set.of(), _ -> 1)).containsExactly(key("b", "1"));
         assertThat(queue.hasReady(Set.of(key("a", "2")))).isFalse();
     }
 
@@ -232,7 +232,7 @@ final class TenantIsolationTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void stepsDuringAnOutageEvaluateNoSelectors() {
-        story.apply(
+        harness.apply(
                 IntStream.range(0, 100)
                         .mapToObj(i ->
                                 POLICY.edit(root -> {
@@ -248,27 +248,27 @@ final class TenantIsolationTest {
                                                             .put("name", "none"));
                                 }))
                         .toArray(Document[]::new));
-        story.apply(
+        harness.apply(
                 IntStream.range(0, 20)
                         .mapToObj(i -> deployment("web-" + i, 1, "1m"))
                         .toArray(Document[]::new));
-        story.with(aCluster("fra").notReadySince(story.now()));
+        harness.with(aCluster("fra").notReadySince(harness.now()));
 
-        IntStream.range(0, 10_000).forEach(_ -> story.input(new Input.Woke()));
+        IntStream.range(0, 10_000).forEach(_ -> harness.deliver(new SchedulingInput.TimerFired()));
 
-        assertThat(story.pass(Duration.ofMinutes(6)).shares("web-deployment"))
+        assertThat(harness.advanceTime(Duration.ofMinutes(6)).replicasByCluster("web-deployment"))
                 .isEqualTo(Map.of("lon", 3));
     }
 
     @Test
     void theInternerKeepsOneOfTheValuesWithEqualHashCodes() {
-        var interner = new Economy();
-        List<String> first = interner.one(List.of("an"));
-        assertThat(interner.one(List.of("an"))).isSameAs(first);
+        var interner = new ModelInterner();
+        List<String> first = interner.intern(List.of("an"));
+        assertThat(interner.intern(List.of("an"))).isSameAs(first);
 
-        assertThat(interner.one(List.of("c0"))).hasSameHashCodeAs(first).containsExactly("c0");
+        assertThat(interner.intern(List.of("c0"))).hasSameHashCodeAs(first).containsExactly("c0");
 
-        assertThat(interner.one(List.of("an"))).isNotSameAs(first);
+        assertThat(interner.intern(List.of("an"))).isNotSameAs(first);
     }
 
     @Test
@@ -278,10 +278,10 @@ final class TenantIsolationTest {
         var previews =
                 Stream.of(WEB, WEB, WEB, other)
                         .map(manifest ->
-                                new PreviewQueue.Preview(manifest, new CompletableFuture<>()))
+                                new PreviewQueue.Request(manifest, new CompletableFuture<>()))
                         .toList();
         previews.forEach(queue::add);
-        previews.getFirst().answer().cancel(false);
+        previews.getFirst().result().cancel(false);
 
         assertThat(queue.nextRound()).containsExactly(previews.get(1), previews.get(3));
         assertThat(queue.nextRound()).containsExactly(previews.get(2));
@@ -289,11 +289,11 @@ final class TenantIsolationTest {
     }
 
     private void setAsideByServices() {
-        story.apply(
+        harness.apply(
                 IntStream.range(0, 513)
                         .mapToObj(TenantIsolationTest::serviceOfWeb)
                         .toArray(Document[]::new));
-        assertSetAside("dependencies");
+        assertWebIsSkipped("dependencies");
     }
 
     private static Document serviceOfWeb(int index) {
@@ -309,16 +309,16 @@ final class TenantIsolationTest {
                 });
     }
 
-    private void assertSetAside(String message) {
-        assertThat(story.shares("web-deployment")).isEqualTo(Map.of("fra", 3));
-        assertThat(story.find("web-deployment").orElseThrow().status().conditions())
+    private void assertWebIsSkipped(String message) {
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 3));
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
                 .singleElement()
                 .asString()
                 .contains("SetAside", message);
-        assertThat(story.told).filteredOn(tell -> tell.reason().equals("SetAside")).hasSize(1);
+        assertThat(harness.events).filteredOn(event -> event.reason().equals("SetAside")).hasSize(1);
     }
 
-    private static Document withMany(String list, String field) {
+    private static Document withThousandEntries(String list, String field) {
         return WEB.edit(root -> {
             var entries = root.withObject("/spec/template/spec").putArray(list);
             IntStream.range(0, 1000).forEach(i -> entries.addObject().put(field, "n" + i));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.workload.VolumeNeed;
+import dev.portolan.model.workload.VolumeRequirement;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +24,7 @@ class WorkloadReaderTest {
                 + " fast",
         "'', '', ''"
     })
-    void readsTheStorageClassFromTheFieldAndBeforeItFromTheOldAnnotation(
+    void legacyStorageClassAnnotationOverridesField(
             String field, String annotation, String storageClass) {
         Document database =
                 Document.parse(
@@ -36,7 +36,7 @@ class WorkloadReaderTest {
                         """
                                 .formatted(annotation, field));
         assertThat(READER.read(database).volumes())
-                .extracting(VolumeNeed::claim, VolumeNeed::storageClass)
+                .extracting(VolumeRequirement::claim, VolumeRequirement::storageClass)
                 .containsExactly(tuple("data-db-0", storageClass));
     }
 }

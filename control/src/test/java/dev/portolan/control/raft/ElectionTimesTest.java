@@ -16,41 +16,41 @@ import java.util.stream.LongStream;
 class ElectionTimesTest {
     private static final int SEEDS = 1_000;
     private static final Duration STEP = Duration.ofMillis(5);
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
-    void aClusterHasALeaderSoonAfterItsLastNodeStarts() {
-        long[] times =
+    void electsLeaderSoonAfterLastInitialNodeStarts() {
+        long[] millis =
                 measure(seed -> {
-                    SimulatedCluster cluster = new SimulatedCluster(seed, 3, Sabotage.NONE);
-                    SimulatedNode late = cluster.node(new NodeName("c"));
+                    SimulatedRaftCluster cluster = new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
+                    SimulatedRaftNode late = cluster.node(new NodeName("c"));
                     late.crash();
                     cluster.run(Duration.ofSeconds(3));
                     late.start();
-                    return untilLed(cluster);
+                    return millisUntilLeader(cluster);
                 });
-        assertThat(times[SEEDS / 2]).as("median").isLessThan(300);
-        assertThat(times[SEEDS - 1]).as("longest").isLessThan(1_000);
+        assertThat(millis[SEEDS / 2]).as("median").isLessThan(300);
+        assertThat(millis[SEEDS - 1]).as("longest").isLessThan(1_000);
     }
 
     @Test
-    void aLeaderThatDiesIsSoonReplaced() {
-        long[] times =
+    void replacesCrashedLeaderWithinTwoElectionTimeouts() {
+        long[] millis =
                 measure(seed -> {
-                    SimulatedCluster cluster = new SimulatedCluster(seed, 3, Sabotage.NONE);
-                    cluster.settle().crash();
-                    return untilLed(cluster);
+                    SimulatedRaftCluster cluster = new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
+                    cluster.awaitStableLeader().crash();
+                    return millisUntilLeader(cluster);
                 });
-        assertThat(times[SEEDS / 2]).as("median").isLessThan(1_300);
-        assertThat(times[SEEDS - 1]).as("longest").isLessThan(1_700);
+        assertThat(millis[SEEDS / 2]).as("median").isLessThan(1_300);
+        assertThat(millis[SEEDS - 1]).as("longest").isLessThan(1_700);
     }
 
-    private static long untilLed(SimulatedCluster cluster) {
+    private static long millisUntilLeader(SimulatedRaftCluster cluster) {
         long steps = 0;
         while (cluster.leader().isEmpty()) {
             cluster.run(STEP);
             steps++;
-            assertThat(steps).isLessThan(LONG.dividedBy(STEP));
+            assertThat(steps).isLessThan(TIMEOUT.dividedBy(STEP));
         }
         return steps * STEP.toMillis();
     }
@@ -58,7 +58,7 @@ class ElectionTimesTest {
     /**
  * Runs the scenario for each seed and returns the sorted durations in milliseconds.
  */
-    private static long[] measure(LongUnaryOperator one) {
-        return LongStream.rangeClosed(1, SEEDS).map(one).sorted().toArray();
+    private static long[] measure(LongUnaryOperator scenario) {
+        return LongStream.rangeClosed(1, SEEDS).map(scenario).sorted().toArray();
     }
 }

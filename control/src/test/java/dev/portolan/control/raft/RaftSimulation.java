@@ -11,30 +11,30 @@ import java.util.function.BooleanSupplier;
  * One seeded simulation run: injects faults into a Raft cluster under load, then checks that it recovers once they stop.
  */
 final class RaftSimulation {
-    private static final Duration TROUBLE = Duration.ofSeconds(30);
-    private static final Duration LEADERLESS = Duration.ofSeconds(10);
-    private static final Duration REPAIR = Duration.ofSeconds(60);
-    private static final Duration QUIET = Duration.ofSeconds(5);
-    private static final int LINES = 100;
+    private static final Duration FAULT_PHASE = Duration.ofSeconds(30);
+    private static final Duration ELECTION_DEADLINE = Duration.ofSeconds(10);
+    private static final Duration REPAIR_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
+    private static final int TRACE_LINES = 100;
 
-    private final SimulatedCluster cluster;
-    private final Operator operator;
-    private final Clients clients;
-    private final Faults faults;
+    private final SimulatedRaftCluster cluster;
+    private final SimulatedRaftAdmin admin;
+    private final RaftClientWorkload clients;
+    private final RaftFaultInjector faults;
 
-    private RaftSimulation(long seed, Sabotage sabotage) {
-        cluster = new SimulatedCluster(seed, 1 + 2 * (int) Math.floorMod(seed, 3L), sabotage);
-        operator = new Operator(cluster);
-        clients = new Clients(cluster);
-        faults = new Faults(cluster, operator);
+    private RaftSimulation(long seed, RaftDriverBug bug) {
+        cluster = new SimulatedRaftCluster(seed, 1 + 2 * (int) Math.floorMod(seed, 3L), bug);
+        admin = new SimulatedRaftAdmin(cluster);
+        clients = new RaftClientWorkload(cluster);
+        faults = new RaftFaultInjector(cluster, admin);
     }
 
     /**
  * Runs one seed. A failure includes a trace of the last events.
  * @return the event and message types that occurred
  */
-    static Set<Class<?>> run(long seed, Sabotage sabotage) {
-        RaftSimulation simulation = new RaftSimulation(seed, sabotage);
+    static Set<Class<?>> run(long seed, RaftDriverBug bug) {
+        RaftSimulation simulation = new RaftSimulation(seed, bug);
         try {
             simulation.run();
         } catch (AssertionError | RuntimeException e) {
@@ -43,24 +43,24 @@ final class RaftSimulation {
                             .formatted(
                                     seed,
                                     e.getMessage(),
-                                    String.join("\n", retell(seed, sabotage))),
+                                    String.join("\n", replayWithTrace(seed, bug))),
                     e);
         }
-        return simulation.cluster.witness().seen();
+        return simulation.cluster.checker().observedTypes();
     }
 
     /**
  * Reruns a seed with tracing and returns the last lines. Runs are deterministic.
  */
-    private static Collection<String> retell(long seed, Sabotage sabotage) {
+    private static Collection<String> replayWithTrace(long seed, RaftDriverBug bug) {
         Deque<String> lines = new ArrayDeque<>();
-        RaftSimulation simulation = new RaftSimulation(seed, sabotage);
+        RaftSimulation simulation = new RaftSimulation(seed, bug);
         simulation
                 .cluster
-                .witness()
-                .tell(line -> {
+                .checker()
+                .traceTo(line -> {
                     lines.add(line);
-                    if (lines.size() > LINES) {
+                    if (lines.size() > TRACE_LINES) {
                         lines.remove();
                     }
                 });
@@ -74,53 +74,53 @@ final class RaftSimulation {
     }
 
     private void run() {
-        clients.begin();
-        operator.begin();
-        faults.begin();
-        cluster.run(TROUBLE);
-        faults.end();
-        within(LEADERLESS, "a leader is elected", () -> cluster.leader().isPresent());
-        within(REPAIR, "the membership is " + operator.wanted(), operator::isDone);
-        within(REPAIR, "removed nodes learn of their removal", this::isEverybodyTold);
-        clients.end();
-        cluster.run(QUIET);
-        everybodyWrites();
+        clients.start();
+        admin.start();
+        faults.start();
+        cluster.run(FAULT_PHASE);
+        faults.stop();
+        assertWithin(ELECTION_DEADLINE, "a leader is elected", () -> cluster.leader().isPresent());
+        assertWithin(REPAIR_DEADLINE, "the membership is " + admin.desired(), admin::isConverged);
+        assertWithin(REPAIR_DEADLINE, "removed nodes learn of their removal", this::areRemovedNodesNotified);
+        clients.stop();
+        cluster.run(QUIET_PERIOD);
+        assertWritesThroughEveryNode();
     }
 
-    private void everybodyWrites() {
-        SimulatedNode leader = cluster.settle();
+    private void assertWritesThroughEveryNode() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
         long term = leader.term();
-        long before = leader.last();
+        long before = leader.lastIndex();
         cluster.members().forEach(node -> node.leader().orElseThrow().propose(0));
-        cluster.run(QUIET);
-        if (cluster.settle() != leader
+        cluster.run(QUIET_PERIOD);
+        if (cluster.awaitStableLeader() != leader
                 || leader.term() != term
-                || leader.last() != before + cluster.members().size()) {
+                || leader.lastIndex() != before + cluster.members().size()) {
             throw new AssertionError(leader.id() + " did not stay leader and commit every write\n" + cluster);
         }
-        cluster.witness().see(new Fact.Settled(leader.applied()));
+        cluster.checker().observe(new RaftTraceEvent.Converged(leader.appliedIndex()));
     }
 
     /**
  * Returns true if the removed nodes know of their removal. A node that knows no current voter cannot find out, and is skipped.
  */
-    private boolean isEverybodyTold() {
+    private boolean areRemovedNodesNotified() {
         return cluster.nodes().stream()
-                .filter(node -> !operator.wanted().contains(node.id()))
-                .filter(node -> operator.wanted().stream().anyMatch(id -> node.members().votes(id)))
-                .allMatch(node -> node.excluded().isPresent() || !believesToBelong(node));
+                .filter(node -> !admin.desired().contains(node.id()))
+                .filter(node -> admin.desired().stream().anyMatch(id -> node.membership().isVoter(id)))
+                .allMatch(node -> node.exclusionReason().isPresent() || !considersItselfMember(node));
     }
 
-    private static boolean believesToBelong(SimulatedNode node) {
-        return node.members()
+    private static boolean considersItselfMember(SimulatedRaftNode node) {
+        return node.membership()
                 .find(node.id())
-                .filter(member -> member.isKnownBy(node.disk()))
+                .filter(member -> member.matchesDisk(node.diskId()))
                 .isPresent();
     }
 
-    private void within(Duration time, String what, BooleanSupplier condition) {
-        if (!cluster.runUntil(condition, time)) {
-            throw new AssertionError("expected within " + time + ": " + what + "\n" + cluster);
+    private void assertWithin(Duration timeout, String description, BooleanSupplier condition) {
+        if (!cluster.runUntil(condition, timeout)) {
+            throw new AssertionError("expected within " + timeout + ": " + description + "\n" + cluster);
         }
     }
 }

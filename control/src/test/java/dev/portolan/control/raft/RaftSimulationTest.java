@@ -19,34 +19,34 @@ import java.util.Set;
  * Runs the Raft simulation with as many seeds as fit in a time budget. A failure prints its seed and a trace. {@code -Dportolan.seed=N} replays one seed, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
  */
 class RaftSimulationTest {
-    private static final Duration TIME = Duration.ofSeconds(15);
-    private static final int AT_LEAST = 200;
-    private static final int SEEDS_TO_NOTICE = 2_000;
+    private static final Duration TIME_BUDGET = Duration.ofSeconds(15);
+    private static final int MIN_SEEDS = 200;
+    private static final int MAX_SEEDS_TO_DETECT = 2_000;
 
     @Test
-    void keepsItsPromisesWhateverHappens() {
+    void invariantsHoldUnderRandomFaults() {
         Set<Class<?>> seen = new HashSet<>();
-        Seeds.of(AT_LEAST, TIME)
-                .forEach(seed -> seen.addAll(RaftSimulation.run(seed, Sabotage.NONE)));
+        Seeds.of(MIN_SEEDS, TIME_BUDGET)
+                .forEach(seed -> seen.addAll(RaftSimulation.run(seed, RaftDriverBug.NONE)));
         assertThat(seen)
                 .as("the runs must cover every message type, writes and reads")
-                .contains(Message.class.getPermittedSubclasses())
-                .contains(Fact.Acknowledged.class, Fact.ReadAnswered.class);
+                .contains(RaftMessage.class.getPermittedSubclasses())
+                .contains(RaftTraceEvent.Acknowledged.class, RaftTraceEvent.ReadCompleted.class);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {14_010, 14_136, 28_909, 44_806})
-    void keepsItsPromisesUnderSeedsThatHaveFoundFaults(long seed) {
-        RaftSimulation.run(seed, Sabotage.NONE);
+    void invariantsHoldForRegressionSeeds(long seed) {
+        RaftSimulation.run(seed, RaftDriverBug.NONE);
     }
 
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "NONE")
-    void noticesALoopThat(Sabotage sabotage) {
+    void detectsInjectedDriverBug(RaftDriverBug bug) {
         assertThatThrownBy(
                         () -> {
-                            for (long seed = 1; seed <= SEEDS_TO_NOTICE; seed++) {
-                                RaftSimulation.run(seed, sabotage);
+                            for (long seed = 1; seed <= MAX_SEEDS_TO_DETECT; seed++) {
+                                RaftSimulation.run(seed, bug);
                             }
                         })
                 .isInstanceOf(AssertionError.class);

@@ -2,7 +2,7 @@ package dev.portolan.control.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.raft.Message.Excluded.Reason;
+import dev.portolan.control.raft.RaftMessage.Excluded.Reason;
 import dev.portolan.model.control.NodeName;
 
 import org.junit.jupiter.api.Test;
@@ -18,230 +18,230 @@ class RaftTest {
     /**
  * The longest time an election takes, plus a margin.
  */
-    private static final Duration ELECTION = Duration.ofMillis(2_200);
+    private static final Duration MAX_ELECTION_TIME = Duration.ofMillis(2_200);
 
-    private static final Duration SOON = Duration.ofMillis(100);
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration SHORT_WAIT = Duration.ofMillis(100);
+    private static final Duration LONG_WAIT = Duration.ofSeconds(20);
 
-    private SimulatedCluster cluster = SimulatedCluster.of(3);
+    private SimulatedRaftCluster cluster = SimulatedRaftCluster.of(3);
 
     @Test
-    void aClusterBeginsOnceAllItsNodesAreThere() {
-        SimulatedNode late = cluster.node(new NodeName("c"));
+    void bootstrapsOnlyWhenAllInitialNodesAreUp() {
+        SimulatedRaftNode late = cluster.node(new NodeName("c"));
         late.crash();
-        cluster.run(LONG);
+        cluster.run(LONG_WAIT);
         assertThat(cluster.leader()).isEmpty();
         late.start();
-        within(ELECTION, () -> cluster.leader().isPresent());
+        assertWithin(MAX_ELECTION_TIME, () -> cluster.leader().isPresent());
     }
 
     @Test
-    void aLeaderThatDiesIsReplaced() {
-        SimulatedNode leader = cluster.settle();
+    void replacesCrashedLeader() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
         leader.crash();
-        within(ELECTION, () -> cluster.leader().isPresent());
+        assertWithin(MAX_ELECTION_TIME, () -> cluster.leader().isPresent());
     }
 
     @Test
-    void aLeaderWithoutMajorityStepsDown() {
-        SimulatedNode leader = cluster.settle();
-        cutOff(leader);
-        within(ELECTION, () -> !leader.believesToLead());
+    void leaderWithoutQuorumStepsDown() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        isolate(leader);
+        assertWithin(MAX_ELECTION_TIME, () -> !leader.considersItselfLeader());
     }
 
     @Test
-    void aNodeThatWasCutOffDisturbsNobodyWhenItComesBack() {
-        SimulatedNode leader = cluster.settle();
-        cutOff(followerOf(leader));
-        cluster.run(LONG);
+    void rejoiningPartitionedNodeDoesNotDisruptLeader() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        isolate(followerOf(leader));
+        cluster.run(LONG_WAIT);
         cluster.network().heal();
-        cluster.run(LONG);
-        assertThat(cluster.settle()).isSameAs(leader);
+        cluster.run(LONG_WAIT);
+        assertThat(cluster.awaitStableLeader()).isSameAs(leader);
         assertThat(leader.term()).isEqualTo(1);
     }
 
     @Test
-    void aNodeThatIsFarBehindTakesASnapshot() {
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode follower = followerOf(leader);
+    void laggingFollowerInstallsSnapshot() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode follower = followerOf(leader);
         follower.crash();
         write(500);
         follower.start();
-        cluster.settle();
-        assertThat(follower.applied()).isEqualTo(leader.applied()).isGreaterThan(500);
-        assertThat(cluster.witness().seen()).contains(Message.Install.class);
+        cluster.awaitStableLeader();
+        assertThat(follower.appliedIndex()).isEqualTo(leader.appliedIndex()).isGreaterThan(500);
+        assertThat(cluster.checker().observedTypes()).contains(RaftMessage.InstallSnapshot.class);
     }
 
     @Test
-    void aNodeThatLostItsDiskDoesNotVote() {
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode lost = followerOf(leader);
-        lost.loseDisk(lost.founding());
+    void voteOfNodeThatLostItsDiskDoesNotCount() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode wiped = followerOf(leader);
+        wiped.loseDisk(wiped.initialMembership());
         leader.crash();
-        cluster.run(LONG);
+        cluster.run(LONG_WAIT);
         assertThat(cluster.leader()).isEmpty();
         leader.start();
-        within(ELECTION, () -> cluster.leader().isPresent());
-        within(ELECTION, () -> lost.excluded().equals(Optional.of(Reason.ANOTHER_DISK)));
+        assertWithin(MAX_ELECTION_TIME, () -> cluster.leader().isPresent());
+        assertWithin(MAX_ELECTION_TIME, () -> wiped.exclusionReason().equals(Optional.of(Reason.DISK_MISMATCH)));
     }
 
     @Test
-    void aNodeThatLostItsDiskJoinsInItsOwnPlace() {
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode lost = followerOf(leader);
+    void nodeThatLostItsDiskRejoinsUnderSameName() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode wiped = followerOf(leader);
         write(100);
-        lost.loseDisk(Members.NONE);
-        leader.change(members -> members.with(Member.joining(SimulatedCluster.peer(lost.id()))));
-        within(
-                ELECTION,
-                () -> leader.members().find(lost.id()).orElseThrow().disk() == lost.disk());
-        cluster.settle();
-        assertThat(leader.members().voters()).hasSize(3);
+        wiped.loseDisk(RaftMembership.NONE);
+        leader.changeMembership(membership -> membership.with(RaftMember.learner(SimulatedRaftCluster.address(wiped.id()))));
+        assertWithin(
+                MAX_ELECTION_TIME,
+                () -> leader.membership().find(wiped.id()).orElseThrow().diskId() == wiped.diskId());
+        cluster.awaitStableLeader();
+        assertThat(leader.membership().voters()).hasSize(3);
     }
 
     @Test
-    void aNodeThatJoinsVotesOnceItHasCaughtUpHoweverMuchIsWritten() {
-        SimulatedNode leader = cluster.settle();
+    void promotesLearnerUnderContinuousWrites() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
         join("d", leader);
         for (int i = 0; i < 100; i++) {
             write(300);
             cluster.run(Duration.ofMillis(10));
         }
-        assertThat(leader.members().votes(new NodeName("d"))).isTrue();
+        assertThat(leader.membership().isVoter(new NodeName("d"))).isTrue();
     }
 
     @Test
-    void oneNodeBecomesThreeAndOneAgain() {
-        cluster = SimulatedCluster.of(1);
-        SimulatedNode leader = cluster.settle();
+    void growsFromOneNodeToThreeAndShrinksBack() {
+        cluster = SimulatedRaftCluster.of(1);
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
         join("b", leader);
-        within(ELECTION, () -> leader.members().voters().size() == 2);
-        cluster.settle();
+        assertWithin(MAX_ELECTION_TIME, () -> leader.membership().voters().size() == 2);
+        cluster.awaitStableLeader();
         join("c", leader);
-        within(ELECTION, () -> leader.members().voters().size() == 3);
-        cluster.settle();
+        assertWithin(MAX_ELECTION_TIME, () -> leader.membership().voters().size() == 3);
+        cluster.awaitStableLeader();
         remove("a", leader);
-        within(SOON, () -> cluster.leader().filter(next -> next != leader).isPresent());
-        assertThat(leader.excluded()).contains(Reason.REMOVED);
-        SimulatedNode next = cluster.settle();
+        assertWithin(SHORT_WAIT, () -> cluster.leader().filter(next -> next != leader).isPresent());
+        assertThat(leader.exclusionReason()).contains(Reason.REMOVED);
+        SimulatedRaftNode next = cluster.awaitStableLeader();
         remove(followerOf(next).id().value(), next);
-        within(SOON, () -> next.members().all().size() == 1);
-        cluster.settle();
+        assertWithin(SHORT_WAIT, () -> next.membership().all().size() == 1);
+        cluster.awaitStableLeader();
     }
 
     @Test
-    void aNodeThatIsBeingRemovedLeadsWhileOnlyItHasEverything() {
-        cluster = SimulatedCluster.of(2);
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode other = followerOf(leader);
-        cutOff(leader);
+    void nodeWithUncommittedRemovalCanStillBeElected() {
+        cluster = SimulatedRaftCluster.of(2);
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode other = followerOf(leader);
+        isolate(leader);
         remove(leader.id().value(), leader);
-        cluster.run(SOON);
+        cluster.run(SHORT_WAIT);
         leader.restart();
         cluster.network().heal();
-        within(LONG, other::isLeading);
-        assertThat(other.members().all()).hasSize(1);
+        assertWithin(LONG_WAIT, other::isEstablishedLeader);
+        assertThat(other.membership().all()).hasSize(1);
     }
 
     @Test
-    void aNodeThatMissedItsRemovalIsToldOfIt() {
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode removed = followerOf(leader);
+    void notifiesNodeThatMissedItsRemoval() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode removed = followerOf(leader);
         removed.crash();
         remove(removed.id().value(), leader);
-        cluster.run(SOON);
+        cluster.run(SHORT_WAIT);
         removed.start();
-        within(ELECTION, () -> removed.excluded().equals(Optional.of(Reason.REMOVED)));
+        assertWithin(MAX_ELECTION_TIME, () -> removed.exclusionReason().equals(Optional.of(Reason.REMOVED)));
     }
 
     /**
  * Regression test: a peer with a stale membership used to exclude a re-added node repeatedly.
  */
     @Test
-    void aNodeThatIsAddedAgainWaitsForTheLeaderBeforeItAsksAnybodyElse() {
-        cluster = SimulatedCluster.of(2);
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode other = followerOf(leader);
+    void restartedRemovedNodeWaitsForLeaderInsteadOfCampaigning() {
+        cluster = SimulatedRaftCluster.of(2);
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode other = followerOf(leader);
         remove(leader.id().value(), leader);
-        within(SOON, other::isLeading);
+        assertWithin(SHORT_WAIT, other::isEstablishedLeader);
         leader.restart();
-        cluster.run(SOON);
-        assertThat(leader.excluded()).isEmpty();
+        cluster.run(SHORT_WAIT);
+        assertThat(leader.exclusionReason()).isEmpty();
     }
 
     @Test
-    void twoNodesHandOverAtOnce() {
-        cluster = SimulatedCluster.of(2);
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode next = followerOf(leader);
+    void transfersLeadershipPromptlyBetweenTwoNodes() {
+        cluster = SimulatedRaftCluster.of(2);
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode next = followerOf(leader);
         write(10);
-        leader.handOver(next.id());
-        within(SOON, next::isLeading);
+        leader.transferLeadership(next.id());
+        assertWithin(SHORT_WAIT, next::isEstablishedLeader);
     }
 
     @Test
-    void handingOverToADeadNodeIsGivenUp() {
-        SimulatedNode leader = cluster.settle();
-        SimulatedNode dead = followerOf(leader);
+    void abortsTransferToCrashedNode() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        SimulatedRaftNode dead = followerOf(leader);
         dead.crash();
-        leader.handOver(dead.id());
-        cluster.run(ELECTION);
-        long before = leader.applied();
+        leader.transferLeadership(dead.id());
+        cluster.run(MAX_ELECTION_TIME);
+        long before = leader.appliedIndex();
         write(1);
-        cluster.run(SOON);
-        assertThat(leader.applied()).isEqualTo(before + 1);
+        cluster.run(SHORT_WAIT);
+        assertThat(leader.appliedIndex()).isEqualTo(before + 1);
     }
 
     @Test
-    void aDeposedLeaderAnswersNoRead() {
-        SimulatedNode leader = cluster.settle();
-        cutOff(leader);
+    void deposedLeaderServesNoReads() {
+        SimulatedRaftNode leader = cluster.awaitStableLeader();
+        isolate(leader);
         leader.read(1);
-        cluster.run(LONG);
-        assertThat(cluster.witness().seen())
-                .contains(Fact.ReadBegun.class)
-                .doesNotContain(Fact.ReadAnswered.class);
+        cluster.run(LONG_WAIT);
+        assertThat(cluster.checker().observedTypes())
+                .contains(RaftTraceEvent.ReadStarted.class)
+                .doesNotContain(RaftTraceEvent.ReadCompleted.class);
     }
 
     @Test
-    void aReadDoesNotWaitForAHeartbeat() {
-        cluster.settle().read(1);
-        within(
+    void readDoesNotWaitForHeartbeatInterval() {
+        cluster.awaitStableLeader().read(1);
+        assertWithin(
                 Duration.ofMillis(10),
-                () -> cluster.witness().seen().contains(Fact.ReadAnswered.class));
+                () -> cluster.checker().observedTypes().contains(RaftTraceEvent.ReadCompleted.class));
     }
 
-    private void within(Duration time, BooleanSupplier condition) {
-        assertThat(cluster.runUntil(condition, time)).as("within %s:%n%s", time, cluster).isTrue();
+    private void assertWithin(Duration timeout, BooleanSupplier condition) {
+        assertThat(cluster.runUntil(condition, timeout)).as("within %s:%n%s", timeout, cluster).isTrue();
     }
 
-    private void cutOff(SimulatedNode node) {
+    private void isolate(SimulatedRaftNode node) {
         cluster.network()
-                .cutOff(node.id(), cluster.nodes().stream().map(SimulatedNode::id).toList());
+                .isolate(node.id(), cluster.nodes().stream().map(SimulatedRaftNode::id).toList());
     }
 
-    private SimulatedNode followerOf(SimulatedNode leader) {
+    private SimulatedRaftNode followerOf(SimulatedRaftNode leader) {
         return cluster.nodes().stream()
-                .filter(node -> node != leader && leader.members().votes(node.id()))
+                .filter(node -> node != leader && leader.membership().isVoter(node.id()))
                 .findFirst()
                 .orElseThrow();
     }
 
     private void write(int commands) {
-        SimulatedNode leader = cluster.leader().orElseThrow();
+        SimulatedRaftNode leader = cluster.leader().orElseThrow();
         for (int i = 0; i < commands; i++) {
             leader.propose(i);
         }
         cluster.run(Duration.ofMillis(1));
     }
 
-    private void join(String name, SimulatedNode leader) {
+    private void join(String name, SimulatedRaftNode leader) {
         NodeName id = new NodeName(name);
-        cluster.add(id, Members.NONE);
-        leader.change(members -> members.with(Member.joining(SimulatedCluster.peer(id))));
+        cluster.add(id, RaftMembership.NONE);
+        leader.changeMembership(membership -> membership.with(RaftMember.learner(SimulatedRaftCluster.address(id))));
     }
 
-    private void remove(String name, SimulatedNode leader) {
-        leader.change(members -> members.without(new NodeName(name)));
+    private void remove(String name, SimulatedRaftNode leader) {
+        leader.changeMembership(membership -> membership.without(new NodeName(name)));
     }
 }

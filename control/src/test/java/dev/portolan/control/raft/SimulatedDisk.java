@@ -7,23 +7,23 @@ import java.util.random.RandomGenerator;
 /**
  * The persistent state of a simulated node, which survives its restarts.
  */
-record SimulatedDisk(long name, MemoryLog log, MemoryBallots ballots) {
+record SimulatedDisk(long id, MemoryLogStorage log, MemoryHardStateStore hardState) {
     /**
  * Returns an empty disk that reports its writes to the checker.
  */
-    static SimulatedDisk of(NodeName node, long name, Witness witness) {
+    static SimulatedDisk empty(NodeName node, long id, RaftInvariantChecker checker) {
         return new SimulatedDisk(
-                name,
-                new MemoryLog(
-                        (before, entry) -> witness.see(new Fact.Appended(node, before, entry))),
-                new MemoryBallots(
-                        (term, vote) -> witness.see(new Fact.Voted(node, name, term, vote))));
+                id,
+                new MemoryLogStorage(
+                        (previous, entry) -> checker.observe(new RaftTraceEvent.Appended(node, previous, entry))),
+                new MemoryHardStateStore(
+                        (term, vote) -> checker.observe(new RaftTraceEvent.Voted(node, id, term, vote))));
     }
 
-    void crash(RandomGenerator random, boolean isSabotaged) {
+    void crash(RandomGenerator random, boolean losesHardState) {
         log.crash(random);
-        if (isSabotaged) {
-            ballots.forget();
+        if (losesHardState) {
+            hardState.loseLastWrite();
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A replica that runs in its own JVM for {@link ReplicasInOtherProcessesIT}. Loads the newest snapshot in a directory, if any, applies the remaining commands from a file, and writes a final snapshot.
+ * A replica that runs in its own JVM for {@link CrossJvmDeterminismIT}. Loads the newest snapshot in a directory, if any, applies the remaining commands from a file, and writes a final snapshot.
  */
 final class ReplicaProcess {
     private ReplicaProcess() {}
@@ -24,21 +24,21 @@ final class ReplicaProcess {
  * @param arguments the snapshot directory and the command file
  */
     public static void main(String[] arguments) throws IOException {
-        SnapshotFiles files = SnapshotFiles.in(Path.of(arguments[0]));
-        List<byte[]> commands = read(Path.of(arguments[1]));
-        LogIndex restored = files.indexes().isEmpty() ? LogIndex.NONE : files.indexes().getLast();
+        SnapshotDirectory files = SnapshotDirectory.open(Path.of(arguments[0]));
+        List<byte[]> commands = readCommands(Path.of(arguments[1]));
+        LogIndex snapshotIndex = files.indexes().isEmpty() ? LogIndex.NONE : files.indexes().getLast();
         FederationState state =
-                restored.equals(LogIndex.NONE)
+                snapshotIndex.equals(LogIndex.NONE)
                         ? FederationState.empty()
-                        : files.read(restored, SnapshotCodec::read);
-        for (byte[] command : commands.subList((int) restored.value(), commands.size())) {
+                        : files.read(snapshotIndex, SnapshotCodec::read);
+        for (byte[] command : commands.subList((int) snapshotIndex.value(), commands.size())) {
             state = state.apply(new Term(1), CommandCodec.decode(command)).next();
         }
-        FederationState last = state;
-        files.write(new LogIndex(commands.size()), target -> SnapshotCodec.write(last, target));
+        FederationState finalState = state;
+        files.write(new LogIndex(commands.size()), target -> SnapshotCodec.write(finalState, target));
     }
 
-    static void write(Path file, List<byte[]> commands) throws IOException {
+    static void writeCommands(Path file, List<byte[]> commands) throws IOException {
         try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
             for (byte[] command : commands) {
                 out.writeInt(command.length);
@@ -47,7 +47,7 @@ final class ReplicaProcess {
         }
     }
 
-    private static List<byte[]> read(Path file) throws IOException {
+    private static List<byte[]> readCommands(Path file) throws IOException {
         List<byte[]> commands = new ArrayList<>();
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             while (in.available() > 0) {

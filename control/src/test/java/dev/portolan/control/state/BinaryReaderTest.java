@@ -24,72 +24,72 @@ class BinaryReaderTest {
             new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "wäb");
 
     @Test
-    void readsWhatWasWritten() {
-        byte[] written = written();
+    void roundTripsFromArrayAndStream() {
+        byte[] encoded = encodeSample();
 
-        BinaryReader array = new BinaryReader(written);
-        read(array);
-        array.end();
-        BinaryReader stream = new BinaryReader(new ByteArrayInputStream(written));
-        read(stream);
-        stream.end();
+        BinaryReader array = new BinaryReader(encoded);
+        assertReadsSample(array);
+        array.expectEnd();
+        BinaryReader stream = new BinaryReader(new ByteArrayInputStream(encoded));
+        assertReadsSample(stream);
+        stream.expectEnd();
     }
 
     @Test
-    void refusesWhatEndsTooEarly() {
-        byte[] written = written();
-        for (int length = 0; length < written.length; length += 9_973) {
-            byte[] cut = Arrays.copyOf(written, length);
+    void rejectsTruncatedInput() {
+        byte[] encoded = encodeSample();
+        for (int length = 0; length < encoded.length; length += 9_973) {
+            byte[] truncated = Arrays.copyOf(encoded, length);
 
-            assertThatThrownBy(() -> read(new BinaryReader(cut)))
-                    .isInstanceOf(FormatException.class);
-            assertThatThrownBy(() -> read(new BinaryReader(new ByteArrayInputStream(cut))))
-                    .isInstanceOf(FormatException.class)
+            assertThatThrownBy(() -> assertReadsSample(new BinaryReader(truncated)))
+                    .isInstanceOf(StateFormatException.class);
+            assertThatThrownBy(() -> assertReadsSample(new BinaryReader(new ByteArrayInputStream(truncated))))
+                    .isInstanceOf(StateFormatException.class)
                     .hasMessage("unexpected end of data at byte " + length);
         }
     }
 
     @Test
-    void refusesWhatGoesOn() {
+    void rejectsTrailingData() {
         BinaryReader array = new BinaryReader(new byte[2]);
         BinaryReader stream = new BinaryReader(new ByteArrayInputStream(new byte[2]));
 
-        assertThat(array.tag()).isEqualTo(stream.tag());
-        assertThatThrownBy(array::end).hasMessage("unexpected trailing data after byte 1");
-        assertThatThrownBy(stream::end).hasMessage("unexpected trailing data after byte 1");
+        assertThat(array.readTag()).isEqualTo(stream.readTag());
+        assertThatThrownBy(array::expectEnd).hasMessage("unexpected trailing data after byte 1");
+        assertThatThrownBy(stream::expectEnd).hasMessage("unexpected trailing data after byte 1");
     }
 
     @Test
-    void equalNamesAreOneInstance() {
-        byte[] written = written();
-        ResourceKey one = new BinaryReader(written).key();
-        ResourceKey other = new BinaryReader(written.clone()).key();
+    void internsResourceTypesAndNamespaces() {
+        byte[] encoded = encodeSample();
+        ResourceKey first = new BinaryReader(encoded).readKey();
+        ResourceKey second = new BinaryReader(encoded.clone()).readKey();
 
-        assertThat(one).isEqualTo(other).isEqualTo(KEY);
-        assertThat(one.type()).isSameAs(other.type());
-        assertThat(one.namespace()).isSameAs(other.namespace());
+        assertThat(first).isEqualTo(second).isEqualTo(KEY);
+        assertThat(first.type()).isSameAs(second.type());
+        assertThat(first.namespace()).isSameAs(second.namespace());
     }
 
-    private static byte[] written() {
+    private static byte[] encodeSample() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BinaryWriter out = new BinaryWriter(bytes);
         for (int length : LENGTHS) {
-            out.key(KEY);
-            out.number(length);
-            out.bytes(content(length));
-            out.number(-7L * length);
-            out.text("x".repeat(length));
+            out.writeKey(KEY);
+            out.writeNumber(length);
+            out.writeBytes(content(length));
+            out.writeNumber(-7L * length);
+            out.writeString("x".repeat(length));
         }
         return bytes.toByteArray();
     }
 
-    private static void read(BinaryReader in) {
+    private static void assertReadsSample(BinaryReader in) {
         for (int length : LENGTHS) {
-            assertThat(in.key()).isEqualTo(KEY);
-            assertThat(in.integer()).isEqualTo(length);
-            assertThat(in.bytes()).isEqualTo(content(length));
-            assertThat(in.number()).isEqualTo(-7L * length);
-            assertThat(in.text()).hasSize(length);
+            assertThat(in.readKey()).isEqualTo(KEY);
+            assertThat(in.readInt()).isEqualTo(length);
+            assertThat(in.readBytes()).isEqualTo(content(length));
+            assertThat(in.readLong()).isEqualTo(-7L * length);
+            assertThat(in.readString()).hasSize(length);
         }
     }
 

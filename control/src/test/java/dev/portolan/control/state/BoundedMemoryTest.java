@@ -28,20 +28,20 @@ final class BoundedMemoryTest {
     @CsvSource({"3, 20, 20", "4, 4, 16"})
     void historyAndResultsAreBoundedByTheirBytesFromLevelFour(int level, int changes, int results) {
         FederationState state =
-                FederationState.empty(Limits.INITIAL.withHistoryBytes(4 << 20))
-                        .apply(new Command.ReportLevel("node", FeatureLevel.NEWEST))
+                FederationState.empty(RetentionLimits.INITIAL.withHistoryBytes(4 << 20))
+                        .apply(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST))
                         .next()
-                        .apply(new Command.RaiseLevel(new FeatureLevel(level), List.of("node")))
+                        .apply(new StoreCommand.RaiseLevel(new FeatureLevel(level), List.of("node")))
                         .next()
-                        .apply(new Command.OpenClient("node"))
+                        .apply(new StoreCommand.OpenSession("node"))
                         .next();
-        String client = state.requests().newest();
+        String client = state.sessions().mostRecentName();
         for (int i = 1; i <= 20; i++) {
             state =
                     state.apply(
-                                    new Request(
+                                    new CommandRequest(
                                             new RequestId(client, i),
-                                            new Command.Transact(
+                                            new StoreCommand.Transact(
                                                     List.of(
                                                             Write.create(
                                                                     StateFixtures.workloadKey(
@@ -54,21 +54,21 @@ final class BoundedMemoryTest {
         }
 
         assertThat(state.history().events()).hasSize(changes);
-        Requests.Client remembered = state.requests().clients().get(client).orElseThrow();
-        assertThat(remembered.results().size()).isEqualTo(results);
-        assertThat(remembered.floor()).isEqualTo(20 - results);
+        ClientSessions.Session session = state.sessions().clients().get(client).orElseThrow();
+        assertThat(session.results().size()).isEqualTo(results);
+        assertThat(session.evictedSequence()).isEqualTo(20 - results);
         assertThat(state.usage().in(StateFixtures.SHOP).objects()).isEqualTo(20);
     }
 
     @ParameterizedTest
     @CsvSource({"4, 20", "5, 4"})
     void historyCountsReplacedVersionsFromLevelFive(int level, int changes) {
-        var agreement =
-                new Agreement(
+        var config =
+                new StateMachineConfig(
                         new FeatureLevel(level),
-                        SortedTree.empty(),
-                        Limits.INITIAL.withHistoryBytes(4 << 20));
-        History history = History.EMPTY;
+                        PersistentSortedMap.empty(),
+                        RetentionLimits.INITIAL.withHistoryBytes(4 << 20));
+        WatchHistory history = WatchHistory.EMPTY;
         for (int i = 1; i <= 20; i++) {
             var large =
                     new StoredObject(
@@ -79,10 +79,10 @@ final class BoundedMemoryTest {
             var revision = new Revision(20L + i);
             var small = new StoredObject(large.key(), revision, revision, Document.empty());
             history =
-                    history.with(
+                    history.append(
                             new WatchEvent(
                                     WatchEvent.Type.MODIFIED, revision, small, Optional.of(large)),
-                            agreement);
+                            config);
         }
         assertThat(history.events()).hasSize(changes);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.MemoryCommandLog;
-import dev.portolan.control.log.ReplicatedState;
+import dev.portolan.control.log.StateMachine;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
@@ -30,24 +30,24 @@ import java.util.TreeMap;
  * Property tests with seeded random commands, on replicas that lag, restore snapshots and receive duplicate requests.
  */
 class FederationStatePropertiesTest {
-    private static final int HISTORY = 40;
+    private static final int HISTORY_LIMIT = 40;
     private static final int COMMANDS = 150;
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void replicasOfOneLogAreEqualToTheByteAlsoThroughSnapshots(long seed) {
+    void replicasStayIdenticalAcrossSnapshotRestores(long seed) {
         Random random = new Random(seed);
         List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
         List<MemoryCommandLog> logs =
-                MemoryCommandLog.group(List.<ReplicatedState>copyOf(replicas));
+                MemoryCommandLog.createGroup(List.<StateMachine>copyOf(replicas));
         List<byte[]> sent = new ArrayList<>();
         for (int i = 1; i <= COMMANDS; i++) {
             if (random.nextInt(10) == 0) {
-                disturb(logs, random);
+                injectFault(logs, random);
             }
-            Request request =
-                    new Request(
+            CommandRequest request =
+                    new CommandRequest(
                             new RequestId("c" + random.nextInt(3), i),
                             RandomCommands.next(replicas.get(0).state, random));
             byte[] bytes =
@@ -55,9 +55,9 @@ class FederationStatePropertiesTest {
                             ? sent.get(random.nextInt(sent.size()))
                             : CommandCodec.encode(request);
             sent.add(bytes);
-            logs.get(0).propose(bytes, PATIENCE);
+            logs.get(0).propose(bytes, TIMEOUT);
         }
-        logs.forEach(MemoryCommandLog::release);
+        logs.forEach(MemoryCommandLog::resume);
 
         byte[] expected = SnapshotCodec.encode(replicas.get(0).state);
         for (Replica replica : replicas) {
@@ -68,9 +68,9 @@ class FederationStatePropertiesTest {
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void commitsNeverReserveMoreThanAClusterHas(long seed) {
+    void commitsNeverExceedClusterCapacity(long seed) {
         Random random = new Random(seed);
-        FederationState state = FederationState.empty(Limits.INITIAL.withHistoryChanges(HISTORY));
+        FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
         for (int i = 0; i < COMMANDS; i++) {
             state = state.apply(RandomCommands.next(state, random)).next();
 
@@ -82,42 +82,42 @@ class FederationStatePropertiesTest {
             }
             assertThat(state.ledger())
                     .as("seed %d", seed)
-                    .satisfies(FederationStatePropertiesTest::sumsUp);
+                    .satisfies(FederationStatePropertiesTest::assertTotalsMatchPlacements);
         }
     }
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void historyLeadsFromEveryPastToThePresent(long seed) {
+    void historyReconstructsEveryRetainedRevision(long seed) {
         Random random = new Random(seed);
-        FederationState state = FederationState.empty(Limits.INITIAL.withHistoryChanges(HISTORY));
-        Map<Revision, List<StoredObject>> pasts = new TreeMap<>();
+        FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
+        Map<Revision, List<StoredObject>> listsByRevision = new TreeMap<>();
         for (int i = 0; i < COMMANDS; i++) {
-            Applied applied = state.apply(RandomCommands.next(state, random));
-            assertThat(applied.next().revision().value())
-                    .isEqualTo(state.revision().value() + applied.events().size());
-            state = applied.next();
-            pasts.put(state.revision(), state.list(ResourceType.CONFIG_MAPS, Namespace.NONE));
+            StateTransition transition = state.apply(RandomCommands.next(state, random));
+            assertThat(transition.next().revision().value())
+                    .isEqualTo(state.revision().value() + transition.events().size());
+            state = transition.next();
+            listsByRevision.put(state.revision(), state.list(ResourceType.CONFIG_MAPS, Namespace.NONE));
         }
-        for (Map.Entry<Revision, List<StoredObject>> past : pasts.entrySet()) {
-            Optional<List<StoredObject>> seen =
-                    state.listAt(ResourceType.CONFIG_MAPS, Namespace.NONE, past.getKey());
-            assertThat(seen.isPresent()).isEqualTo(past.getKey().compareTo(state.floor()) >= 0);
-            seen.ifPresent(list -> assertThat(list).as("seed %d", seed).isEqualTo(past.getValue()));
+        for (Map.Entry<Revision, List<StoredObject>> expectedList : listsByRevision.entrySet()) {
+            Optional<List<StoredObject>> actual =
+                    state.listAt(ResourceType.CONFIG_MAPS, Namespace.NONE, expectedList.getKey());
+            assertThat(actual.isPresent()).isEqualTo(expectedList.getKey().compareTo(state.compactedRevision()) >= 0);
+            actual.ifPresent(list -> assertThat(list).as("seed %d", seed).isEqualTo(expectedList.getValue()));
         }
-        assertThat(state.changesAfter(state.floor()).orElseThrow())
+        assertThat(state.changesAfter(state.compactedRevision()).orElseThrow())
                 .extracting(WatchEvent::revision)
                 .isSorted()
-                .hasSizeLessThanOrEqualTo(HISTORY);
+                .hasSizeLessThanOrEqualTo(HISTORY_LIMIT);
     }
 
-    private static void disturb(List<MemoryCommandLog> logs, Random random) {
+    private static void injectFault(List<MemoryCommandLog> logs, Random random) {
         MemoryCommandLog follower = logs.get(1 + random.nextInt(2));
         switch (random.nextInt(4)) {
-            case 0 -> follower.hold();
-            case 1 -> follower.release();
+            case 0 -> follower.pause();
+            case 1 -> follower.resume();
             case 2 -> follower.restoreFrom(logs.get(0));
-            default -> logs.get(random.nextInt(3)).elect();
+            default -> logs.get(random.nextInt(3)).becomeLeader();
         }
     }
 
@@ -127,10 +127,10 @@ class FederationStatePropertiesTest {
                 .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }
 
-    private static void sumsUp(Ledger ledger) {
+    private static void assertTotalsMatchPlacements(CapacityLedger ledger) {
         Map<ClusterName, ResourceVector> sums = new TreeMap<>();
-        for (Ledger.Claims claims : ledger.claims().values()) {
-            claims.claimed()
+        for (CapacityLedger.PlacementUsage usage : ledger.placements().values()) {
+            usage.charged()
                     .forEach(
                             (cluster, amount) -> sums.merge(cluster, amount, ResourceVector::plus));
         }
@@ -138,9 +138,9 @@ class FederationStatePropertiesTest {
         assertThat(ledger.totals().values()).containsExactlyElementsOf(sums.values());
     }
 
-    private static final class Replica implements ReplicatedState {
+    private static final class Replica implements StateMachine {
         private FederationState state =
-                FederationState.empty(Limits.INITIAL.withHistoryChanges(HISTORY));
+                FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
 
         @Override
         public void apply(LogIndex index, Term term, byte[] command) {

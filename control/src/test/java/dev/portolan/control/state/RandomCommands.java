@@ -32,18 +32,18 @@ public final class RandomCommands {
     /**
  * Returns a random command. Reads the state only to choose preconditions that often hold.
  */
-    public static Command next(FederationState state, Random random) {
+    public static StoreCommand next(FederationState state, Random random) {
         return switch (random.nextInt(10)) {
-            case 0 -> new Command.Transact(List.of(member(state, random)));
+            case 0 -> new StoreCommand.Transact(List.of(memberClusterWrite(state, random)));
             case 1 ->
-                    new Command.AcquireLease(
+                    new StoreCommand.AcquireLease(
                             "l" + random.nextInt(2),
                             "h" + random.nextInt(2),
                             Duration.ofSeconds(1 + random.nextInt(5)),
                             Instant.ofEpochSecond(random.nextInt(20), random.nextInt(1000)));
-            case 2 -> new Command.ReleaseLease("l" + random.nextInt(2), "h" + random.nextInt(2));
+            case 2 -> new StoreCommand.ReleaseLease("l" + random.nextInt(2), "h" + random.nextInt(2));
             case 3 ->
-                    new Command.RaiseEpoch(
+                    new StoreCommand.RaiseEpoch(
                             new GroupName(StateFixtures.SHOP, "db", "g" + random.nextInt(2)),
                             new Epoch(random.nextInt(4)),
                             new ClusterName(CLUSTERS.get(random.nextInt(3))),
@@ -51,14 +51,14 @@ public final class RandomCommands {
                             "seed",
                             state.term());
             case 4, 5, 6 -> plan(state, random);
-            default -> new Command.Transact(configMaps(state, random));
+            default -> new StoreCommand.Transact(configMapWrites(state, random));
         };
     }
 
-    private static Command plan(FederationState state, Random random) {
+    private static StoreCommand plan(FederationState state, Random random) {
         String name = "w" + random.nextInt(5);
         if (state.get(StateFixtures.workloadKey(name)).isEmpty()) {
-            return new Command.Transact(
+            return new StoreCommand.Transact(
                     List.of(
                             Write.create(
                                     StateFixtures.workloadKey(name),
@@ -73,7 +73,7 @@ public final class RandomCommands {
                         .append(random.nextInt(9));
             }
         }
-        return new Command.CommitPlan(
+        return new StoreCommand.CommitPlan(
                 StateFixtures.commit(
                         state,
                         name,
@@ -81,7 +81,7 @@ public final class RandomCommands {
                         new Term(Math.max(0, state.term().value() - random.nextInt(2)))));
     }
 
-    private static Write member(FederationState state, Random random) {
+    private static Write memberClusterWrite(FederationState state, Random random) {
         String name = CLUSTERS.get(random.nextInt(3));
         Document content =
                 StateFixtures.cluster(name, CORES, 0)
@@ -93,7 +93,7 @@ public final class RandomCommands {
                 : new Write.Update(key, content, Optional.empty());
     }
 
-    private static List<Write> configMaps(FederationState state, Random random) {
+    private static List<Write> configMapWrites(FederationState state, Random random) {
         List<Write> writes = new ArrayList<>();
         int first = random.nextInt(6);
         for (int i = first; i < first + 1 + random.nextInt(3); i++) {

@@ -32,7 +32,7 @@ final class StateFixtures {
         return new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, name);
     }
 
-    static Document cluster(String name, int cores, int foreign) {
+    static Document cluster(String name, int cores, int foreignCores) {
         return Document.parse(
                 """
                 {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberCluster", "metadata": {"name": "%s"},
@@ -40,7 +40,7 @@ final class StateFixtures {
                  "status": {"allocatable": {"cpu": "%d", "memory": "64Gi", "pods": "110"},
                             "foreign": {"cpu": "%d"}}}\
                 """
-                        .formatted(name, cores, foreign));
+                        .formatted(name, cores, foreignCores));
     }
 
     static Document placement(String name, String clusters, String observed) {
@@ -61,8 +61,8 @@ final class StateFixtures {
                                 name,
                                 name,
                                 cpu,
-                                each(clusters, "{\"cluster\": \"%s\", \"replicas\": %s}"),
-                                each(
+                                formatShares(clusters, "{\"cluster\": \"%s\", \"replicas\": %s}"),
+                                formatShares(
                                         observed,
                                         "{\"cluster\": \"%s\", \"ready\": 0, \"observed\":"
                                                 + " {\"cpu\": \"%s\"}}")));
@@ -83,7 +83,7 @@ final class StateFixtures {
                 term);
     }
 
-    private static String each(String shares, String pattern) {
+    private static String formatShares(String shares, String pattern) {
         return Arrays.stream(shares.split(","))
                 .filter(share -> !share.isEmpty())
                 .map(share -> pattern.formatted((Object[]) share.split("=")))

@@ -34,9 +34,9 @@ import java.util.Optional;
  */
 class StoredFormatsTest {
     @Test
-    void commandsOfFormat1() throws IOException {
-        List<String> golden = lines("commands-1.hex");
-        List<Request> requests = requests();
+    void originalCommandsMatchGoldenFile() throws IOException {
+        List<String> golden = goldenLines("commands-1.hex");
+        List<CommandRequest> requests = requests();
 
         assertThat(requests.stream().map(request -> hex(CommandCodec.encode(request))))
                 .containsExactlyElementsOf(golden);
@@ -45,8 +45,8 @@ class StoredFormatsTest {
     }
 
     @Test
-    void commandsThatCameAfterTheFirst() throws IOException {
-        List<String> golden = lines("commands-1b.hex");
+    void commandsAddedLaterMatchGoldenFile() throws IOException {
+        List<String> golden = goldenLines("commands-1b.hex");
 
         assertThat(laterRequests().stream().map(request -> hex(CommandCodec.encode(request))))
                 .containsExactlyElementsOf(golden);
@@ -55,63 +55,63 @@ class StoredFormatsTest {
     }
 
     @Test
-    void snapshotsOfFormat1() throws IOException {
+    void readsSnapshotOfFormat1() throws IOException {
         FederationState state = apply(requests());
-        FederationState read =
-                SnapshotCodec.decode(HexFormat.of().parseHex(lines("snapshot-1.hex").getFirst()));
+        FederationState decoded =
+                SnapshotCodec.decode(HexFormat.of().parseHex(goldenLines("snapshot-1.hex").getFirst()));
 
-        assertThat(hex(SnapshotCodec.encode(read))).isEqualTo(hex(SnapshotCodec.encode(state)));
-        assertThat(read.level()).isEqualTo(FeatureLevel.FIRST);
-        assertThat(read.ledger().totals().values()).isEqualTo(state.ledger().totals().values());
-        assertThat(read.resultOf(new RequestId("node-1/a", 1)))
+        assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(hex(SnapshotCodec.encode(state)));
+        assertThat(decoded.level()).isEqualTo(FeatureLevel.FIRST);
+        assertThat(decoded.ledger().totals().values()).isEqualTo(state.ledger().totals().values());
+        assertThat(decoded.resultOf(new RequestId("node-1/a", 1)))
                 .isEqualTo(state.resultOf(new RequestId("node-1/a", 1)));
     }
 
     @Test
-    void snapshotsOfFormat2() throws IOException {
-        String golden = lines("snapshot-2.hex").getFirst();
-        List<Request> all = new ArrayList<>(requests());
+    void snapshotOfFormat2MatchesGoldenFile() throws IOException {
+        String golden = goldenLines("snapshot-2.hex").getFirst();
+        List<CommandRequest> all = new ArrayList<>(requests());
         all.addAll(laterRequests());
         FederationState state = apply(all);
 
         assertThat(hex(SnapshotCodec.encode(state))).isEqualTo(golden);
-        FederationState read = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
-        assertThat(hex(SnapshotCodec.encode(read))).isEqualTo(golden);
-        assertThat(read.level()).isEqualTo(FeatureLevel.OPENED_CLIENTS);
-        assertThat(read.limits().requestsPerClient()).isEqualTo(12);
-        assertThat(read.history().bytes()).isEqualTo(state.history().bytes());
-        assertThat(read.knowsClient("node-1#1")).isTrue();
+        FederationState decoded = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
+        assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(golden);
+        assertThat(decoded.level()).isEqualTo(FeatureLevel.CLIENT_SESSIONS);
+        assertThat(decoded.limits().requestsPerClient()).isEqualTo(12);
+        assertThat(decoded.history().bytes()).isEqualTo(state.history().bytes());
+        assertThat(decoded.hasSession("node-1#1")).isTrue();
     }
 
     @Test
-    void resultsThatCameAfterTheFirst() throws IOException {
-        FederationState state = withRefusalByQuota();
-        String golden = lines("snapshot-2b.hex").getFirst();
+    void snapshotWithQuotaRefusalMatchesGoldenFile() throws IOException {
+        FederationState state = stateWithQuotaRefusal();
+        String golden = goldenLines("snapshot-2b.hex").getFirst();
 
         assertThat(hex(SnapshotCodec.encode(state))).isEqualTo(golden);
-        FederationState read = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
-        assertThat(hex(SnapshotCodec.encode(read))).isEqualTo(golden);
-        assertThat(read.resultOf(new RequestId("node-1#1", 4)))
+        FederationState decoded = SnapshotCodec.decode(HexFormat.of().parseHex(golden));
+        assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(golden);
+        assertThat(decoded.resultOf(new RequestId("node-1#1", 4)))
                 .get()
-                .extracting(result -> ((Result.Planned) result).outcome())
+                .extracting(result -> ((StoreResult.PlanResult) result).outcome())
                 .isInstanceOf(PlanCommitter.OverQuota.class);
     }
 
     @Test
-    void refusesBytesThatAreCutOrOfAnotherFormat() {
+    void rejectsWrongLengthOrUnknownFormat() {
         byte[] bytes = CommandCodec.encode(requests().getFirst());
 
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(bytes, bytes.length - 3)))
-                .isInstanceOf(FormatException.class);
+                .isInstanceOf(StateFormatException.class);
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
-                .isInstanceOf(FormatException.class);
+                .isInstanceOf(StateFormatException.class);
         bytes[0] = 9;
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
-                .isInstanceOf(FormatException.class)
+                .isInstanceOf(StateFormatException.class)
                 .hasMessageContaining("format 9");
     }
 
-    private static List<Request> requests() {
+    private static List<CommandRequest> requests() {
         Document configMap = Document.parse("{\"kind\":\"ConfigMap\",\"data\":{\"ä\":\"1\"}}");
         GroupName group = new GroupName(StateFixtures.SHOP, "db", "data");
         Write member =
@@ -135,14 +135,14 @@ class StoredFormatsTest {
                         new Term(3));
         Instant now = Instant.parse("2026-03-01T12:00:00.5Z");
         return List.of(
-                request(1, new Command.Transact(List.of(member, workload))),
-                request(2, new Command.CommitPlan(commit)),
-                request(3, new Command.CommitPlan(tooLarge)),
-                request(4, new Command.BeginTerm(new Term(4))),
-                request(5, new Command.CommitPlan(tooLarge)),
+                request(1, new StoreCommand.Transact(List.of(member, workload))),
+                request(2, new StoreCommand.CommitPlan(commit)),
+                request(3, new StoreCommand.CommitPlan(tooLarge)),
+                request(4, new StoreCommand.BeginTerm(new Term(4))),
+                request(5, new StoreCommand.CommitPlan(tooLarge)),
                 request(
                         6,
-                        new Command.RaiseEpoch(
+                        new StoreCommand.RaiseEpoch(
                                 group,
                                 Epoch.NONE,
                                 new ClusterName("fra"),
@@ -151,19 +151,19 @@ class StoredFormatsTest {
                                 new Term(4))),
                 request(
                         7,
-                        new Command.RaiseEpoch(
+                        new StoreCommand.RaiseEpoch(
                                 group,
                                 Epoch.NONE,
                                 new ClusterName("nyc"),
                                 new Generation(5),
                                 "late",
                                 new Term(4))),
-                request(8, new Command.AcquireLease("writer", "a", Duration.ofSeconds(15), now)),
-                request(9, new Command.AcquireLease("writer", "b", Duration.ofSeconds(15), now)),
-                request(10, new Command.ReleaseLease("other", "b")),
+                request(8, new StoreCommand.AcquireLease("writer", "a", Duration.ofSeconds(15), now)),
+                request(9, new StoreCommand.AcquireLease("writer", "b", Duration.ofSeconds(15), now)),
+                request(10, new StoreCommand.ReleaseLease("other", "b")),
                 request(
                         11,
-                        new Command.Transact(
+                        new StoreCommand.Transact(
                                 List.of(
                                         Write.update(
                                                 StateFixtures.workloadKey("web"),
@@ -171,7 +171,7 @@ class StoredFormatsTest {
                                                 new Revision(1))))),
                 request(
                         12,
-                        new Command.Transact(
+                        new StoreCommand.Transact(
                                 List.of(
                                         new Write.Update(
                                                 StateFixtures.workloadKey("web"),
@@ -180,67 +180,67 @@ class StoredFormatsTest {
                                         Write.delete(
                                                 StateFixtures.placementKey("web"),
                                                 new Revision(3))))),
-                request(13, new Command.Transact(List.of(workload))),
+                request(13, new StoreCommand.Transact(List.of(workload))),
                 request(
                         14,
-                        new Command.Transact(
+                        new StoreCommand.Transact(
                                 List.of(
                                         new Write.Delete(
                                                 StateFixtures.placementKey("gone"),
                                                 Optional.empty())))));
     }
 
-    private static List<Request> laterRequests() {
+    private static List<CommandRequest> laterRequests() {
         return List.of(
-                request(15, new Command.ReportLevel("node-1", FeatureLevel.OPENED_CLIENTS)),
-                request(16, new Command.RaiseLevel(FeatureLevel.OPENED_CLIENTS, List.of("node-1"))),
-                new Request(new RequestId("node-1/b", 1), new Command.OpenClient("node-1")),
-                request(17, new Command.Configure(new Limits(100, 1 << 20, 12, 3))));
+                request(15, new StoreCommand.ReportLevel("node-1", FeatureLevel.CLIENT_SESSIONS)),
+                request(16, new StoreCommand.RaiseLevel(FeatureLevel.CLIENT_SESSIONS, List.of("node-1"))),
+                new CommandRequest(new RequestId("node-1/b", 1), new StoreCommand.OpenSession("node-1")),
+                request(17, new StoreCommand.Configure(new RetentionLimits(100, 1 << 20, 12, 3))));
     }
 
     /**
  * Returns a state whose last request planned two pods under a quota of one.
  */
-    private static FederationState withRefusalByQuota() {
-        List<Request> requests = new ArrayList<>(requests());
+    private static FederationState stateWithQuotaRefusal() {
+        List<CommandRequest> requests = new ArrayList<>(requests());
         requests.addAll(laterRequests());
         FederationState state = apply(requests);
         ResourceKey quota =
                 new ResourceKey(ResourceType.PLACEMENT_QUOTAS, StateFixtures.SHOP, "team");
-        Document limits =
+        Document quotaDocument =
                 Document.parse(
                         """
                         {"metadata": {"name": "team", "namespace": "shop"},
                          "spec": {"hard": {"pods": "1"}, "perCluster": [{"hard": {"cpu": "1500m"}}]}}
                         """);
         FeatureLevel level = FeatureLevel.PLACEMENT_QUOTAS;
-        List<Command> commands =
+        List<StoreCommand> commands =
                 List.of(
-                        new Command.ReportLevel("node-1", level),
-                        new Command.RaiseLevel(level, List.of("node-1")),
-                        new Command.Transact(List.of(Write.create(quota, limits))),
-                        new Command.CommitPlan(
+                        new StoreCommand.ReportLevel("node-1", level),
+                        new StoreCommand.RaiseLevel(level, List.of("node-1")),
+                        new StoreCommand.Transact(List.of(Write.create(quota, quotaDocument))),
+                        new StoreCommand.CommitPlan(
                                 StateFixtures.commit(state, "web", "fra=2", new Term(4))));
         for (int i = 0; i < commands.size(); i++) {
             RequestId id = new RequestId("node-1#1", i + 1);
-            state = state.apply(new Request(id, commands.get(i))).next();
+            state = state.apply(new CommandRequest(id, commands.get(i))).next();
         }
         return state;
     }
 
-    private static FederationState apply(List<Request> requests) {
+    private static FederationState apply(List<CommandRequest> requests) {
         FederationState state = FederationState.empty();
-        for (Request request : requests) {
+        for (CommandRequest request : requests) {
             state = state.apply(request).next();
         }
         return state;
     }
 
-    private static Request request(long sequence, Command command) {
-        return new Request(new RequestId("node-1/a", sequence), command);
+    private static CommandRequest request(long sequence, StoreCommand command) {
+        return new CommandRequest(new RequestId("node-1/a", sequence), command);
     }
 
-    private static List<String> lines(String file) throws IOException {
+    private static List<String> goldenLines(String file) throws IOException {
         try (InputStream in = StoredFormatsTest.class.getResourceAsStream(file)) {
             assertThat(in).as("golden file %s", file).isNotNull();
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();

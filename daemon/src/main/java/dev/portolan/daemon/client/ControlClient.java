@@ -48,7 +48,7 @@ public final class ControlClient implements AutoCloseable {
     /** Returns all objects at a collection's API path. */
     public List<Document> list(String path) {
         return require(send("GET", path, "", ""), "GET " + path).body().items("items").stream()
-                .map(item -> Document.owning(item.deepCopy()))
+                .map(item -> Document.wrap(item.deepCopy()))
                 .toList();
     }
 

@@ -168,7 +168,7 @@ public final class Kubeconfig {
                         .withMasterUrl(server.toString())
                         .withTrustCerts(skipsVerification());
         authority.ifPresent(pem -> {
-            var _ = Pem.certificates(cluster.toString(), pem);
+            var _ = Pem.parseCertificates(cluster.toString(), pem);
             config.withCaCertData(UserCredentials.base64(pem));
         });
         var settings = new KubernetesClientSettings(config.build());

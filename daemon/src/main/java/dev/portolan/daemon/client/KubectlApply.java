@@ -41,7 +41,7 @@ public final class KubectlApply {
             while (documents.hasNext()) {
                 JsonNode node = documents.next();
                 if (node instanceof ObjectNode object) {
-                    objects.add(Document.owning(object));
+                    objects.add(Document.wrap(object));
                 } else if (!node.isNull() && !node.isMissingNode()) {
                     throw new ClientException(
                             where + ": a manifest must be a mapping, not " + node.getNodeType());

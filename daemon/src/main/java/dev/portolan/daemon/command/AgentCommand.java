@@ -1,16 +1,16 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.members.agent.AgentGate;
-import dev.portolan.members.agent.AgentPace;
+import dev.portolan.members.agent.AgentPauseGate;
+import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.members.agent.AgentSelfCheck;
 import dev.portolan.members.agent.KubernetesAgentApi;
 import dev.portolan.members.agent.MemberAgent;
 import dev.portolan.members.agent.PeerProbe;
-import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.connect.KubernetesClientSettings;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
@@ -43,7 +43,7 @@ import java.util.function.BooleanSupplier;
         description =
                 "Runs a member cluster's agent: heartbeat, latency probes and, in pull mode, the tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = AgentPace.DEFAULTS.requestTimeout();
+    private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
     private static final int PROBE_IDLE_SECONDS = 30;
 
     @Option(
@@ -85,7 +85,7 @@ public final class AgentCommand implements Callable<Integer> {
             throw new ClientException(
                     "the agent must run in a pod of a member cluster; install it with `portolan join`");
         }
-        try (var lifecycle = new Lifecycle()) {
+        try (var lifecycle = new ComponentLifecycle()) {
             run(lifecycle, Config.autoConfigure(null));
             return 1;
         } catch (IOException e) {
@@ -94,10 +94,10 @@ public final class AgentCommand implements Callable<Integer> {
     }
 
     /** Returns or throws when a loop has died, so that the kubelet restarts the agent. */
-    private void run(Lifecycle lifecycle, Config inCluster)
+    private void run(ComponentLifecycle lifecycle, Config inCluster)
             throws IOException, InterruptedException, ExecutionException {
         InstantSource clock = InstantSource.system();
-        MemberClients clients = lifecycle.add("clients", new MemberClients(TIMEOUT));
+        MemberClientFactory clients = lifecycle.add("clients", new MemberClientFactory(TIMEOUT));
         Vertx vertx = clients.vertx();
         var connection =
                 new MemberConnection(
@@ -108,15 +108,15 @@ public final class AgentCommand implements Callable<Integer> {
                         ? Optional.empty()
                         : Optional.of(
                                 new PullAgent(connection, pullOptions(inCluster), vertx, clock));
-        answerProbes(vertx, () -> pull.map(PullAgent::hasConnected).orElse(true));
+        startProbeServer(vertx, () -> pull.map(PullAgent::hasConnected).orElse(true));
         lifecycle.add(
                 "agent",
                 MemberAgent.start(
                         member,
                         api,
                         new PeerProbe(vertx, Optional.empty(), TIMEOUT),
-                        AgentGate.OPEN,
-                        AgentPace.DEFAULTS,
+                        AgentPauseGate.OPEN,
+                        AgentTiming.DEFAULTS,
                         clock));
 
         var loops = new ExecutorCompletionService<Boolean>(Thread::startVirtualThread);
@@ -146,13 +146,13 @@ public final class AgentCommand implements Callable<Integer> {
     /**
  * Starts the HTTP server for probes. It responds even while the API server is down, which shows other members that pods still run here.
  */
-    private void answerProbes(Vertx vertx, BooleanSupplier ready)
+    private void startProbeServer(Vertx vertx, BooleanSupplier ready)
             throws IOException, InterruptedException {
         var options =
                 new HttpServerOptions()
                         .setIdleTimeout(PROBE_IDLE_SECONDS)
                         .setHttp2ClearTextEnabled(false);
-        Futures.await(
+        VertxFutures.await(
                 vertx.createHttpServer(options)
                         .requestHandler(request ->
                                 request.response()

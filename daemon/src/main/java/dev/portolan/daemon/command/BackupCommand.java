@@ -2,11 +2,11 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.control.StoppedNode;
+import dev.portolan.control.OfflineBackup;
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupFile;
-import dev.portolan.control.backup.BackupLabel;
-import dev.portolan.daemon.ControlPlace;
+import dev.portolan.control.backup.BackupMetadata;
+import dev.portolan.daemon.ControlNodeLayout;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
@@ -45,9 +45,9 @@ public final class BackupCommand {
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "text|json", description = "The output format (default: text).")
-    private Output output = Output.TEXT;
+    private OutputFormat output = OutputFormat.TEXT;
 
-    enum Output {
+    enum OutputFormat {
         TEXT,
         JSON
     }
@@ -55,7 +55,7 @@ public final class BackupCommand {
     /**
  * Prints the text or the JSON, depending on {@code --output}.
  */
-    void say(String text, JsonNode json) {
+    void print(String text, JsonNode json) {
         spec.commandLine()
                 .getOut()
                 .print(
@@ -78,7 +78,7 @@ public final class BackupCommand {
         @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
         private Path file;
 
-        @Mixin private ServerOptions server;
+        @Mixin private ControlAccessOptions server;
 
         @Option(
                 names = "--data-dir",
@@ -88,26 +88,26 @@ public final class BackupCommand {
 
         @Override
         public Integer call() throws IOException {
-            BackupLabel label =
+            BackupMetadata label =
                     BackupFile.write(
                             file,
-                            dataDir.isPresent() ? readLeft(dataDir.get())::write : this::download);
+                            dataDir.isPresent() ? readStoppedNode(dataDir.get())::write : this::download);
             long bytes = Files.size(file);
-            backup.say(
+            backup.print(
                     BackupReport.text(file, bytes, label), BackupReport.json(file, bytes, label));
             return 0;
         }
 
-        private Backup readLeft(Path directory) {
-            StoppedNode.Left left = StoppedNode.read(ControlPlace.inside(directory));
-            left.damage().ifPresent(spec.commandLine().getErr()::println);
-            return left.backup();
+        private Backup readStoppedNode(Path directory) {
+            OfflineBackup.Recovered recovered = OfflineBackup.read(ControlNodeLayout.raftDirectory(directory));
+            recovered.damage().ifPresent(spec.commandLine().getErr()::println);
+            return recovered.backup();
         }
 
         private void download(OutputStream target) throws IOException {
             Kubeconfig config = server.kubeconfig();
-            Progress progress = new Progress(spec.commandLine().getErr(), System::nanoTime);
-            try (BackupClient client = new BackupClient(config, server.port())) {
+            DownloadProgress progress = new DownloadProgress(spec.commandLine().getErr(), System::nanoTime);
+            try (BackupClient client = new BackupClient(config, server.grpcPort())) {
                 client.write(target, progress);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -128,9 +128,9 @@ public final class BackupCommand {
 
         @Override
         public Integer call() throws IOException {
-            Backup read = BackupFile.read(file);
+            Backup verified = BackupFile.read(file);
             long bytes = Files.size(file);
-            backup.say(BackupReport.text(file, bytes, read), BackupReport.json(file, bytes, read));
+            backup.print(BackupReport.text(file, bytes, verified), BackupReport.json(file, bytes, verified));
             return 0;
         }
     }

@@ -3,7 +3,7 @@ package dev.portolan.daemon.command;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.backup.Backup;
-import dev.portolan.control.backup.BackupLabel;
+import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.model.resource.Json;
 
 import java.nio.file.Path;
@@ -16,53 +16,53 @@ import java.util.Map;
  * The text and JSON output of {@code portolan backup create} and {@code verify}.
  */
 final class BackupReport {
-    private static final double KILO = 1e3;
-    private static final double MEGA = 1e6;
+    private static final double BYTES_PER_KB = 1e3;
+    private static final double BYTES_PER_MB = 1e6;
 
     private BackupReport() {}
 
     /**
  * Describes a newly created backup.
  */
-    static String text(Path file, long bytes, BackupLabel label) {
+    static String text(Path file, long sizeBytes, BackupMetadata metadata) {
         return "%s: %d objects at revision %s, %s%n"
-                        .formatted(file, label.objects(), label.revision(), size(bytes))
-                + ExplainReport.table(rows(label))
-                + doubts(label);
+                        .formatted(file, metadata.objectCount(), metadata.revision(), formatSize(sizeBytes))
+                + ExplainReport.table(rows(metadata))
+                + incompleteWarning(metadata);
     }
 
     /**
  * Describes a verified backup, with the number of objects of each type.
  */
-    static String text(Path file, long bytes, Backup backup) {
+    static String text(Path file, long sizeBytes, Backup backup) {
         List<List<String>> types = new ArrayList<>();
         backup.objectsByType()
                 .forEach((type, count) -> types.add(List.of(type, Integer.toString(count))));
-        return text(file, bytes, backup.label()) + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types)) + "\nThe backup is intact, and this version can restore it.\n";
+        return text(file, sizeBytes, backup.metadata()) + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types)) + "\nThe backup is intact, and this version can restore it.\n";
     }
 
     /**
  * Returns JSON of the form {@code {"file": "…", "bytes": 1, "cluster": "portolan", "taken": "2026-…Z", "complete": true, "revision": 5, "index": 9, "confirmed": 9, "objects": 3}}.
  */
-    static ObjectNode json(Path file, long bytes, BackupLabel label) {
+    static ObjectNode json(Path file, long sizeBytes, BackupMetadata metadata) {
         return Json.mapper()
                 .createObjectNode()
                 .put("file", file.toString())
-                .put("bytes", bytes)
-                .put("cluster", label.cluster())
-                .put("taken", label.taken().toString())
-                .put("complete", label.complete())
-                .put("revision", label.revision().value())
-                .put("index", label.index().value())
-                .put("confirmed", label.confirmed().value())
-                .put("objects", label.objects());
+                .put("bytes", sizeBytes)
+                .put("cluster", metadata.cluster())
+                .put("taken", metadata.takenAt().toString())
+                .put("complete", metadata.complete())
+                .put("revision", metadata.revision().value())
+                .put("index", metadata.index().value())
+                .put("confirmed", metadata.committedIndex().value())
+                .put("objects", metadata.objectCount());
     }
 
     /**
  * Returns the JSON for a verified backup, which adds {@code "objectsByType": {"configmaps": 2}}.
  */
-    static ObjectNode json(Path file, long bytes, Backup backup) {
-        ObjectNode root = json(file, bytes, backup.label());
+    static ObjectNode json(Path file, long sizeBytes, Backup backup) {
+        ObjectNode root = json(file, sizeBytes, backup.metadata());
         ObjectNode types = root.putObject("objectsByType");
         for (Map.Entry<String, Integer> type : backup.objectsByType().entrySet()) {
             types.put(type.getKey(), type.getValue());
@@ -70,30 +70,30 @@ final class BackupReport {
         return root;
     }
 
-    static String size(long bytes) {
-        return bytes < MEGA
-                ? String.format(Locale.ROOT, "%.1f kB", bytes / KILO)
-                : String.format(Locale.ROOT, "%.1f MB", bytes / MEGA);
+    static String formatSize(long sizeBytes) {
+        return sizeBytes < BYTES_PER_MB
+                ? String.format(Locale.ROOT, "%.1f kB", sizeBytes / BYTES_PER_KB)
+                : String.format(Locale.ROOT, "%.1f MB", sizeBytes / BYTES_PER_MB);
     }
 
-    private static List<List<String>> rows(BackupLabel label) {
+    private static List<List<String>> rows(BackupMetadata metadata) {
         return List.of(
-                List.of("cluster", label.cluster()),
-                List.of("taken", label.taken().toString()),
-                List.of("log", "up to entry " + label.index().value()));
+                List.of("cluster", metadata.cluster()),
+                List.of("taken", metadata.takenAt().toString()),
+                List.of("log", "up to entry " + metadata.index().value()));
     }
 
     /**
  * Returns the data loss warning for a backup read from one stopped node; empty for a complete backup.
  */
-    private static String doubts(BackupLabel label) {
-        return label.complete()
+    private static String incompleteWarning(BackupMetadata metadata) {
+        return metadata.complete()
                 ? ""
                 : """
                   
                   This backup comes from one node's files. Any entries that other nodes had after entry %d
                   are missing, and its last %d entries may never have been acknowledged to a client.
                   """
-                        .formatted(label.index().value(), label.unconfirmed());
+                        .formatted(metadata.index().value(), metadata.possiblyUncommittedEntries());
     }
 }

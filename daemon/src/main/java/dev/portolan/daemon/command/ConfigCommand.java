@@ -41,7 +41,7 @@ public final class ConfigCommand {
                 names = "--set",
                 paramLabel = "KEY=VALUE",
                 description = "Overrides a setting, for example --set api.listen=0.0.0.0:9443.")
-        private Map<String, String> flags = Map.of();
+        private Map<String, String> overrides = Map.of();
 
         @Override
         public Integer call() throws IOException {
@@ -52,7 +52,7 @@ public final class ConfigCommand {
             }
             ConfigSources sources =
                     new ConfigSources(
-                            file.toString(), Files.readString(file), System.getenv(), flags);
+                            file.toString(), Files.readString(file), System.getenv(), overrides);
             return switch (ConfigReader.read(sources)) {
                 case ConfigResult.Valid valid -> {
                     out.println(file + ": ok, node " + valid.config().node().name());

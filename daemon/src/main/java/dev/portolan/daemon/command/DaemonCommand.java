@@ -3,7 +3,7 @@ package dev.portolan.daemon.command;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.AccessTokens;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.daemon.ReloadLoop;
 import dev.portolan.daemon.client.ClientException;
@@ -39,9 +39,9 @@ public final class DaemonCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PortolanConfig config =
-                ableToJoin(settings.read(join ? Map.of("control.join", "true") : Map.of()));
-        Lifecycle lifecycle = new Lifecycle();
-        CountDownLatch ended = lifecycle.closeWithProcess();
+                requireJoinFiles(settings.read(join ? Map.of("control.join", "true") : Map.of()));
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
+        CountDownLatch shutdown = lifecycle.closeOnShutdown();
         Vertx vertx = lifecycle.addVertx();
         SecureRandom random = new SecureRandom();
         AccessTokens access = AccessTokens.read(config, random);
@@ -50,14 +50,14 @@ public final class DaemonCommand implements Callable<Integer> {
                         "node",
                         PortolanNode.start(
                                 config,
-                                new PortolanNode.Surroundings(
+                                new PortolanNode.Environment(
                                         vertx,
                                         access.tokens(),
-                                        PortolanNode.Pace.of(config),
+                                        PortolanNode.LoopTiming.of(config),
                                         InstantSource.system(),
                                         random)));
-        lifecycle.add("leadership", node.control()::retire);
-        access.admin().ifPresent(token -> writeKubeconfig(config, node, token));
+        lifecycle.add("leadership", node.control()::transferLeadership);
+        access.adminToken().ifPresent(token -> writeKubeconfig(config, node, token));
         lifecycle.add(
                 "tokens",
                 new ReloadLoop(
@@ -65,15 +65,15 @@ public final class DaemonCommand implements Callable<Integer> {
                         () -> {
                             AccessTokens current = AccessTokens.read(config, random);
                             access.tokens().replaceWith(current.tokens());
-                            current.admin()
+                            current.adminToken()
                                     .ifPresent(token -> writeKubeconfig(config, node, token));
                         }));
-        ended.await();
+        shutdown.await();
         return 0;
     }
 
-    private static PortolanConfig ableToJoin(PortolanConfig config) {
-        List<String> missing = JoinFiles.missing(config);
+    private static PortolanConfig requireJoinFiles(PortolanConfig config) {
+        List<String> missing = NodeJoinFiles.missing(config);
         if (!missing.isEmpty()) {
             throw new ClientException(
                     "this node cannot join a cluster yet:\n" + String.join("\n", missing));

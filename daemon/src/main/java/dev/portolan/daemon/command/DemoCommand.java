@@ -1,7 +1,7 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.daemon.demo.DemoOptions;
-import dev.portolan.daemon.demo.DemoRun;
+import dev.portolan.daemon.demo.DemoRunner;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,6 +40,6 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         DemoOptions options = new DemoOptions(nodes, story, manifests);
-        return DemoRun.run(options, spec.commandLine().getOut(), InstantSource.system()) ? 0 : 1;
+        return DemoRunner.run(options, spec.commandLine().getOut(), InstantSource.system()) ? 0 : 1;
     }
 }

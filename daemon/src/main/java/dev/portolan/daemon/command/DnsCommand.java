@@ -1,17 +1,17 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.cluster.FollowedClusters;
-import dev.portolan.daemon.resolver.FollowedObjects;
+import dev.portolan.daemon.cluster.InformerKubernetesSource;
+import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.discovery.SlowStart;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.catalog.KeptCatalog;
+import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Problem;
+import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.server.UdpSettings;
 import dev.portolan.model.cluster.ClusterName;
 
@@ -50,10 +50,10 @@ public final class DnsCommand implements Callable<Integer> {
     /**
  * The interval between checks whether a reloaded Corefile needs the control cluster.
  */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration COREFILE_POLL_INTERVAL = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Option(names = "--corefile", paramLabel = "FILE", description = "The Corefile to serve (default: ${DEFAULT-VALUE}).")
     private Path corefile = Path.of("Corefile");
@@ -62,13 +62,13 @@ public final class DnsCommand implements Callable<Integer> {
             names = "--state",
             paramLabel = "FILE",
             description = "The file that caches the service catalog across restarts (default: ${DEFAULT-VALUE}).")
-    private Path state = Path.of("/var/lib/portolan/dns.state");
+    private Path stateFile = Path.of("/var/lib/portolan/dns.state");
 
     @Option(
             names = "--near",
             paramLabel = "MEMBER",
             description = "The member cluster nearest to this resolver. Answers for clients outside all members are ordered by latency from it.")
-    private String near = "";
+    private String nearestMember = "";
 
     @Option(
             names = "--cookies",
@@ -80,7 +80,7 @@ public final class DnsCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "A file with 32 hexadecimal digits. Use the same on all resolvers that share an address (default: a generated secret).")
-    private Optional<Path> cookieSecret = Optional.empty();
+    private Optional<Path> cookieSecretFile = Optional.empty();
 
     @Option(
             names = "--replies-per-second",
@@ -94,79 +94,79 @@ public final class DnsCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description =
                     "The time over which a new or recovered member ramps up to its full share of answers; 0 disables the ramp (default: ${DEFAULT-VALUE}).")
-    private long slowStart = SlowStart.DEFAULT.length().toSeconds();
+    private long slowStartSeconds = SlowStart.DEFAULT.duration().toSeconds();
 
     /**
  * Serves queries as soon as the sockets are bound. The client of the control cluster is created afterwards, and only if the Corefile serves federated zones.
  */
     @Override
     public Integer call() throws Exception {
-        Lifecycle lifecycle = new Lifecycle();
-        CountDownLatch ended = lifecycle.closeWithProcess();
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
+        CountDownLatch shutdown = lifecycle.closeOnShutdown();
         CompletableFuture<GrpcCaller> caller = new CompletableFuture<>();
         DnsServer dns = lifecycle.add("dns", start(lifecycle, caller));
         if (dns.isFederated()) {
-            caller.complete(caller());
+            caller.complete(connect());
         }
         PrintWriter out = spec.commandLine().getOut();
         out.print(dns.banner());
         out.flush();
-        followWhenWanted(dns, caller, ended);
-        ended.await();
+        connectWhenNeeded(dns, caller, shutdown);
+        shutdown.await();
         return 0;
     }
 
-    private GrpcCaller caller() {
-        return new GrpcCaller(server.kubeconfig(), server.port());
+    private GrpcCaller connect() {
+        return new GrpcCaller(server.kubeconfig(), server.grpcPort());
     }
 
     /**
  * Creates the client once a reloaded Corefile serves federated zones. A failure is printed once and retried.
  */
-    private void followWhenWanted(
-            DnsServer dns, CompletableFuture<GrpcCaller> caller, CountDownLatch ended)
+    private void connectWhenNeeded(
+            DnsServer dns, CompletableFuture<GrpcCaller> caller, CountDownLatch shutdown)
             throws InterruptedException {
-        String said = "";
-        while (!caller.isDone() && !ended.await(LOOK.toSeconds(), TimeUnit.SECONDS)) {
+        String lastProblem = "";
+        while (!caller.isDone() && !shutdown.await(COREFILE_POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
             try {
                 if (dns.isFederated()) {
-                    caller.complete(caller());
+                    caller.complete(connect());
                 }
             } catch (ClientException e) {
                 String problem = "error: " + e.getMessage();
-                if (!problem.equals(said)) {
+                if (!problem.equals(lastProblem)) {
                     spec.commandLine().getErr().println(problem);
-                    said = problem;
+                    lastProblem = problem;
                 }
             }
         }
     }
 
-    private DnsServer start(Lifecycle lifecycle, CompletableFuture<GrpcCaller> caller) {
-        FollowedObjects objects =
-                lifecycle.add("follower", new FollowedObjects(caller, KeptCatalog.in(state)));
+    private DnsServer start(ComponentLifecycle lifecycle, CompletableFuture<GrpcCaller> caller) {
+        RemoteCatalogSource objects =
+                lifecycle.add("follower", new RemoteCatalogSource(caller, CatalogCacheFile.open(stateFile)));
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        var clusters = new FollowedClusters(lifecycle.addVertxForLater(), registry);
+        var kubernetesSource = new InformerKubernetesSource(lifecycle.addLazyVertx(), registry);
         try {
             return DnsServer.start(
                     new DnsOptions(
                             DnsOptions.DEFAULT.dnsPort(),
                             "",
-                            Optional.of(near).filter(name -> !name.isEmpty()).map(ClusterName::new),
-                            UdpSettings.of(cookies, cookieSecret, repliesPerSecond),
-                            new SlowStart(Duration.ofSeconds(slowStart))),
-                    readable(corefile),
+                            Optional.of(nearestMember).filter(name -> !name.isEmpty()).map(ClusterName::new),
+                            UdpSettings.of(cookies, cookieSecretFile, repliesPerSecond),
+                            new SlowStart(Duration.ofSeconds(slowStartSeconds))),
+                    readCorefile(corefile),
                     objects,
-                    clusters,
+                    kubernetesSource,
                     registry,
                     InstantSource.system(),
                     new SecureRandom());
         } catch (CorefileException e) {
             throw new ClientException(describe(e.problems()));
         } catch (IOException e) {
-            var said = new ClientException(String.valueOf(e.getMessage()));
-            said.initCause(e);
-            throw said;
+            var failure = new ClientException(String.valueOf(e.getMessage()));
+            failure.initCause(e);
+            throw failure;
         }
     }
 
@@ -175,42 +175,42 @@ public final class DnsCommand implements Callable<Integer> {
             description = "Validates a Corefile, and prints its zones and plugins or all its errors.")
     int check(@Parameters(paramLabel = "COREFILE", description = "The Corefile to validate.") Path file) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        List<Problem> problems;
-        Optional<Corefile> read = Optional.empty();
+        List<CorefileProblem> problems;
+        Optional<Corefile> parsed = Optional.empty();
         try {
-            read = Optional.of(readable(file));
-            problems = DnsServer.check(read.get(), DnsOptions.DEFAULT);
+            parsed = Optional.of(readCorefile(file));
+            problems = DnsServer.check(parsed.get(), DnsOptions.DEFAULT);
         } catch (CorefileException e) {
             problems = e.problems();
         }
-        if (!problems.isEmpty() || read.isEmpty()) {
+        if (!problems.isEmpty() || parsed.isEmpty()) {
             spec.commandLine().getErr().println(describe(problems));
             return 1;
         }
-        read.get()
+        parsed.get()
                 .blocks()
                 .forEach(block ->
                         out.println(
                                 block.keys().stream()
                                                 .map(key -> key.text())
-                                                .reduce((one, more) -> one + " " + more)
+                                                .reduce((joined, next) -> joined + " " + next)
                                                 .orElse("")
                                         + ": "
                                         + block.directives().keySet().stream()
-                                                .reduce((one, more) -> one + " " + more)
+                                                .reduce((joined, next) -> joined + " " + next)
                                                 .orElse("nothing")));
         out.flush();
         return 0;
     }
 
-    private static Corefile readable(Path file) throws IOException {
+    private static Corefile readCorefile(Path file) throws IOException {
         if (!Files.isReadable(file)) {
             throw new ClientException(file + " cannot be read");
         }
         return Corefile.read(file);
     }
 
-    private static String describe(List<Problem> problems) {
-        return String.join("\n", problems.stream().map(Problem::toString).toList());
+    private static String describe(List<CorefileProblem> problems) {
+        return String.join("\n", problems.stream().map(CorefileProblem::toString).toList());
     }
 }

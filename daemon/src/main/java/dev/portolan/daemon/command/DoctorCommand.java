@@ -3,8 +3,8 @@ package dev.portolan.daemon.command;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.join.ClusterClient;
-import dev.portolan.daemon.join.Doctor;
-import dev.portolan.daemon.join.Finding;
+import dev.portolan.daemon.join.MemberDoctor;
+import dev.portolan.daemon.join.DoctorFinding;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.model.cluster.ClusterName;
 
@@ -33,7 +33,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
 
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
     @Mixin private OutputOptions output;
@@ -51,11 +51,11 @@ public final class DoctorCommand implements Callable<Integer> {
                     "--member-kubeconfig needs the member's name: portolan doctor NAME"
                             + " --member-kubeconfig FILE");
         }
-        Map<String, List<Finding>> findings = new TreeMap<>();
+        Map<String, List<DoctorFinding>> findings = new TreeMap<>();
         try (var control = new ControlClient(server.kubeconfig());
                 ClusterClient admin = name.flatMap(access::open).orElse(null)) {
             var registry = new MemberRegistry(control);
-            var doctor = new Doctor(registry);
+            var doctor = new MemberDoctor(registry);
             name.map(registry::require).map(List::of).orElseGet(registry::members).stream()
                     .gather(
                             Gatherers.mapConcurrent(
@@ -70,17 +70,17 @@ public final class DoctorCommand implements Callable<Integer> {
         spec.commandLine().getOut().println(output.render(findings, text(findings)));
         return findings.values().stream()
                         .flatMap(List::stream)
-                        .anyMatch(finding -> finding.result() == Finding.Result.FAILED)
+                        .anyMatch(finding -> finding.result() == DoctorFinding.Result.FAILED)
                 ? 1
                 : 0;
     }
 
-    private static String text(Map<String, List<Finding>> findings) {
+    private static String text(Map<String, List<DoctorFinding>> findings) {
         StringBuilder text =
                 new StringBuilder(findings.isEmpty() ? FederationStatus.NO_MEMBERS : "");
-        findings.forEach((member, ofMember) -> {
+        findings.forEach((member, memberFindings) -> {
             List<List<String>> rows = new ArrayList<>();
-            for (Finding finding : ofMember) {
+            for (DoctorFinding finding : memberFindings) {
                 rows.add(List.of(finding.result().name(), finding.check(), finding.message()));
                 if (!finding.fix().isEmpty()) {
                     rows.add(List.of("", "", "fix: " + finding.fix()));

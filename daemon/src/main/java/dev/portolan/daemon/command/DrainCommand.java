@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
 public final class DrainCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Parameters(paramLabel = "CLUSTER", description = "The member cluster to drain.")
     private String cluster;
@@ -38,15 +38,15 @@ public final class DrainCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description =
                     "The time to wait (default: ${DEFAULT-VALUE}). The drain continues after a timeout.")
-    private int timeout = 600;
+    private int timeoutSeconds = 600;
 
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Kubeconfig config = server.kubeconfig();
-        try (PlacementClient placing = new PlacementClient(config, server.port())) {
+        try (PlacementClient placementClient = new PlacementClient(config, server.grpcPort())) {
             var _ =
-                    placing.drain(
+                    placementClient.drain(
                             DrainRequest.newBuilder().setCluster(cluster).setUndo(undo).build());
             if (undo) {
                 out.println(cluster + " is schedulable again");
@@ -54,7 +54,7 @@ public final class DrainCommand implements Callable<Integer> {
                 return 0;
             }
             try (ControlClient control = new ControlClient(config)) {
-                boolean empty = new DrainWait(cluster, timeout).await(control, placing, out);
+                boolean empty = new DrainWaiter(cluster, timeoutSeconds).await(control, placementClient, out);
                 out.println("to make it schedulable again, run `portolan drain --undo " + cluster + "`");
                 out.flush();
                 return empty ? 0 : 1;

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 @Command(name = "encryption", description = "Manages the keys that encrypt Secrets at rest.")
 public final class EncryptionCommand {
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Command(name = "add-key", description = "Adds a new key to a key file, or creates the file.")
     void addKey(@Parameters(paramLabel = "FILE", description = "The key file.") Path file) {

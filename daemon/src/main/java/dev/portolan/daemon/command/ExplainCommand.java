@@ -39,7 +39,7 @@ public final class ExplainCommand implements Callable<Integer> {
             description = "The workload's namespace (default: from the kubeconfig context).")
     private String namespace = "";
 
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Option(
             names = "--revision", paramLabel = "REVISION",
@@ -55,30 +55,30 @@ public final class ExplainCommand implements Callable<Integer> {
                     "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
         }
         Kubeconfig config = server.kubeconfig();
-        Namespace where = Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
+        Namespace workloadNamespace = Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
         try (ControlClient client = new ControlClient(config)) {
-            Placement placement = find(client, where, parts[0], parts[1]);
+            Placement placement = findPlacement(client, workloadNamespace, parts[0], parts[1]);
             spec.commandLine().getOut().print(report(config, placement));
             spec.commandLine().getOut().flush();
             return 0;
         }
     }
 
-    private Placement find(ControlClient client, Namespace where, String kind, String name) {
-        String placement = name + "-" + kind.toLowerCase(Locale.ROOT);
+    private Placement findPlacement(ControlClient client, Namespace workloadNamespace, String kind, String name) {
+        String placementName = name + "-" + kind.toLowerCase(Locale.ROOT);
         if (revision == 0) {
             return client.find(
                             ControlClient.path(
-                                    ResourceType.PLACEMENTS, "v1alpha1", where, placement))
+                                    ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, placementName))
                     .map(Placement::read)
-                    .orElseThrow(() -> new ClientException(unplaced(client, where)));
+                    .orElseThrow(() -> new ClientException(notFoundMessage(client, workloadNamespace)));
         }
-        String then =
-                ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", where, "")
+        String pathAtRevision =
+                ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, "")
                         + "?resourceVersionMatch=Exact&resourceVersion="
                         + revision;
-        return client.list(then).stream()
-                .filter(document -> document.name().equals(placement))
+        return client.list(pathAtRevision).stream()
+                .filter(document -> document.name().equals(placementName))
                 .findFirst()
                 .map(Placement::read)
                 .orElseThrow(() ->
@@ -89,39 +89,39 @@ public final class ExplainCommand implements Callable<Integer> {
  * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those stored in the Placement.
  */
     private String report(Kubeconfig config, Placement placement) throws InterruptedException {
-        try (PlacementClient client = new PlacementClient(config, server.port())) {
-            Optional<Preview> then = Preview.then(client, placement, new Revision(revision));
-            if (then.isEmpty()) {
-                note("the retained history no longer includes revision " + placement.spec().basedOn());
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            Optional<DecisionDetails> original = DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
+            if (original.isEmpty()) {
+                printPartialReportNote("the retained history no longer includes revision " + placement.spec().basedOn());
             }
-            Optional<Preview> now =
-                    revision == 0 ? Optional.of(Preview.now(client, placement)) : Optional.empty();
-            return ExplainReport.of(placement, then, now);
+            Optional<DecisionDetails> current =
+                    revision == 0 ? Optional.of(DecisionDetails.dryRun(client, placement)) : Optional.empty();
+            return ExplainReport.of(placement, original, current);
         } catch (ClientException e) {
-            note(e.getMessage());
+            printPartialReportNote(e.getMessage());
             return ExplainReport.of(placement, Optional.empty(), Optional.empty());
         }
     }
 
-    private void note(@Nullable String cause) {
+    private void printPartialReportNote(@Nullable String cause) {
         spec.commandLine().getErr().println("note: only the top-ranked clusters are shown: " + cause);
     }
 
-    private String unplaced(ControlClient client, Namespace where) {
+    private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
         List<Document> placements =
-                client.list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", where, ""));
-        String known =
+                client.list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, ""));
+        String hint =
                 placements.isEmpty()
                         ? "this namespace has no placements"
-                        : "placed workloads: " + String.join(", ", placements.stream().map(ExplainCommand::name).toList());
+                        : "placed workloads: " + String.join(", ", placements.stream().map(ExplainCommand::workloadName).toList());
         return workload
                 + " has no placement in namespace "
-                + where
+                + workloadNamespace
                 + ": it does not exist or no policy selects it; "
-                + known;
+                + hint;
     }
 
-    private static String name(Document placement) {
+    private static String workloadName(Document placement) {
         return placement.text("spec", "workload", "kind").toLowerCase(Locale.ROOT)
                 + "/"
                 + placement.text("spec", "workload", "name");

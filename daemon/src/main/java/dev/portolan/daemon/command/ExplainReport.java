@@ -2,7 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +21,11 @@ public final class ExplainReport {
  * Formats a placement: the decision, each cluster's verdict, messages from the members, and earlier decisions.
  * 
  * <p>Capacity and latency change after a decision, so the report shows the current scores if they are known. If they would lead to a different placement, it shows the original scores too.
- * @param then the decision with its original scores; if empty, the top-ranked verdicts stored in the Placement are used
- * @param now a dry run against the current state; empty if unavailable or not requested
+ * @param original the decision with its original scores; if empty, the top-ranked verdicts stored in the Placement are used
+ * @param current a dry run against the current state; empty if unavailable or not requested
  */
-    public static String of(Placement placement, Optional<Preview> then, Optional<Preview> now) {
-        List<Verdict> made = then.map(Preview::verdicts).orElse(placement.status().verdicts());
+    public static String of(Placement placement, Optional<DecisionDetails> original, Optional<DecisionDetails> current) {
+        List<PlacementVerdict> originalVerdicts = original.map(DecisionDetails::verdicts).orElse(placement.status().verdicts());
         StringBuilder text = new StringBuilder();
         Placement.Spec spec = placement.spec();
         text.append(spec.workload().kind().toLowerCase(Locale.ROOT))
@@ -34,13 +34,13 @@ public final class ExplainReport {
         if (!placement.namespace().isNone()) {
             text.append(" in ").append(placement.namespace());
         }
-        text.append(": ").append(clusters(spec.clusters())).append('\n');
+        text.append(": ").append(formatClusters(spec.clusters())).append('\n');
         text.append("  why      ").append(placement.status().reason()).append('\n');
         text.append("  policy   ").append(spec.policy()).append('\n');
         text.append("  decided  at revision ").append(spec.basedOn()).append('\n');
         text.append(
-                now.map(preview -> figures(placement, made, preview))
-                        .orElseGet(() -> "\n" + verdicts(made)));
+                current.map(dryRun -> compareWithCurrent(placement, originalVerdicts, dryRun))
+                        .orElseGet(() -> "\n" + verdictTable(originalVerdicts)));
         placement.status().clusters().stream()
                 .filter(cluster -> !cluster.message().isEmpty())
                 .forEach(cluster ->
@@ -57,7 +57,7 @@ public final class ExplainReport {
                             text.append("    ")
                                     .append(decision.at())
                                     .append("  ")
-                                    .append(clusters(decision.clusters()))
+                                    .append(formatClusters(decision.clusters()))
                                     .append("  ")
                                     .append(decision.reason())
                                     .append('\n'));
@@ -65,17 +65,17 @@ public final class ExplainReport {
         return text.toString();
     }
 
-    private static String figures(Placement placement, List<Verdict> made, Preview now) {
-        if (Set.copyOf(now.clusters()).equals(Set.copyOf(placement.spec().clusters()))) {
-            return "  now      unchanged; scores at revision " + now.basedOn() + ":\n\n" + verdicts(now.verdicts());
+    private static String compareWithCurrent(Placement placement, List<PlacementVerdict> originalVerdicts, DecisionDetails current) {
+        if (Set.copyOf(current.clusters()).equals(Set.copyOf(placement.spec().clusters()))) {
+            return "  now      unchanged; scores at revision " + current.basedOn() + ":\n\n" + verdictTable(current.verdicts());
         }
-        return "  now      " + clusters(now.clusters()) + " would be chosen at revision " + now.basedOn() + "; the workload is rescheduled when an input changes\n\n  scores at revision " + placement.spec().basedOn() + "\n" + verdicts(made) + "\n  scores at revision " + now.basedOn() + "\n" + verdicts(now.verdicts());
+        return "  now      " + formatClusters(current.clusters()) + " would be chosen at revision " + current.basedOn() + "; the workload is rescheduled when an input changes\n\n  scores at revision " + placement.spec().basedOn() + "\n" + verdictTable(originalVerdicts) + "\n  scores at revision " + current.basedOn() + "\n" + verdictTable(current.verdicts());
     }
 
     /**
  * Returns a table with one row per cluster, ordered by assigned replicas and then by score. Rejected clusters come last.
  */
-    public static String verdicts(List<Verdict> verdicts) {
+    public static String verdictTable(List<PlacementVerdict> verdicts) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "REPLICAS", "FITS", "SCORE", "WHY"));
         verdicts.stream()
@@ -93,7 +93,7 @@ public final class ExplainReport {
     /**
  * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty list.
  */
-    public static String clusters(List<ClusterReplicas> clusters) {
+    public static String formatClusters(List<ClusterReplicas> clusters) {
         return clusters.isEmpty()
                 ? "nowhere"
                 : clusters.stream()
@@ -128,7 +128,7 @@ public final class ExplainReport {
         return text.toString();
     }
 
-    private static List<String> row(Verdict verdict) {
+    private static List<String> row(PlacementVerdict verdict) {
         if (!verdict.refusedBy().isEmpty()) {
             return List.of(
                     verdict.cluster().value(),

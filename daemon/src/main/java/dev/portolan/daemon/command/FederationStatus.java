@@ -67,15 +67,15 @@ record FederationStatus(
         List<String> unhealthy =
                 placements.stream()
                         .flatMap(placement ->
-                                problem(
+                                failedConditions(
                                                 placement.namespace() + "/" + placement.name(),
                                                 placement.status().conditions())
                                         .limit(1))
                         .toList();
-        Stream<String> ofMembers =
+        Stream<String> memberProblems =
                 members.stream()
                         .flatMap(member ->
-                                problem(
+                                failedConditions(
                                         member.name().value(),
                                         member.status().conditions().stream()
                                                 .filter(condition ->
@@ -92,7 +92,7 @@ record FederationStatus(
                 placements.size(),
                 placements.size() - unhealthy.size(),
                 importedServices,
-                Stream.concat(ofMembers, unhealthy.stream()).toList());
+                Stream.concat(memberProblems, unhealthy.stream()).toList());
     }
 
     String text() {
@@ -127,7 +127,7 @@ record FederationStatus(
         return text.toString();
     }
 
-    private static Stream<String> problem(String subject, List<Condition> conditions) {
+    private static Stream<String> failedConditions(String subject, List<Condition> conditions) {
         return conditions.stream()
                 .filter(condition -> !condition.isTrue())
                 .map(condition ->
@@ -153,7 +153,7 @@ record FederationStatus(
         int ready =
                 workloads.stream()
                         .flatMap(placement -> placement.status().clusters().stream())
-                        .filter(seen -> seen.cluster().equals(member.name()))
+                        .filter(status -> status.cluster().equals(member.name()))
                         .mapToInt(Placement.ClusterStatus::ready)
                         .sum();
         String nearest =

@@ -4,7 +4,7 @@ import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.join.ClusterClient;
-import dev.portolan.daemon.join.Join;
+import dev.portolan.daemon.join.MemberJoin;
 import dev.portolan.daemon.join.JoinOptions;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.model.cluster.ClusterName;
@@ -32,7 +32,7 @@ import java.util.concurrent.Callable;
                         + " again to finish, repair or upgrade a member.")
 public final class JoinCommand implements Callable<Integer> {
     /** The cluster that a dry run prints objects for. */
-    enum Side {
+    enum TargetCluster {
         MEMBER,
         CONTROL
     }
@@ -43,7 +43,7 @@ public final class JoinCommand implements Callable<Integer> {
     }
 
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
     @Mixin private JoinOptions options;
@@ -70,7 +70,7 @@ public final class JoinCommand implements Callable<Integer> {
             names = "--only",
             paramLabel = "member|control",
             description = "Limits a dry run to the objects of one cluster.")
-    private Optional<Side> only = Optional.empty();
+    private Optional<TargetCluster> only = Optional.empty();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -85,10 +85,10 @@ public final class JoinCommand implements Callable<Integer> {
                                 .orElseThrow(() ->
                                         new ClientException(
                                                 "specify the cluster's kubeconfig with --member-kubeconfig FILE"))) {
-            var join = new Join(new MemberRegistry(control), config, cluster, options);
+            var join = new MemberJoin(new MemberRegistry(control), config, cluster, options);
             if (dryRun) {
-                for (Side side : only.map(List::of).orElse(List.of(Side.values()))) {
-                    out.print(side == Side.MEMBER ? join.memberYaml() : join.controlYaml());
+                for (TargetCluster target : only.map(List::of).orElse(List.of(TargetCluster.values()))) {
+                    out.print(target == TargetCluster.MEMBER ? join.memberYaml() : join.controlYaml());
                 }
             } else {
                 join.run(Duration.ofSeconds(timeoutSeconds), out::println);

@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
                 "Prints a Secret with a single-use registration token for a member's agent in pull mode.")
 public final class JoinTokenCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Parameters(paramLabel = "NAME", description = "The member cluster.")
     private ClusterName name;

@@ -38,24 +38,24 @@ public final class NodesCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Mixin private OutputOptions output;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Override
     public Integer call() throws InterruptedException {
         ListNodesResponse nodes =
-                ask(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
-        say(output.isJson() ? NodesReport.json(nodes) : NodesReport.table(nodes));
+                callServer(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
+        print(output.isJson() ? NodesReport.json(nodes) : NodesReport.table(nodes));
         return 0;
     }
 
-    private <Q, A> A ask(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
+    private <Q, A> A callServer(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
         Kubeconfig config = server.kubeconfig();
-        try (GrpcCaller caller = new GrpcCaller(config, server.port())) {
+        try (GrpcCaller caller = new GrpcCaller(config, server.grpcPort())) {
             return caller.call(method, request);
         }
     }
 
-    private void say(String text) {
+    private void print(String text) {
         spec.commandLine().getOut().println(text);
         spec.commandLine().getOut().flush();
     }
@@ -75,25 +75,25 @@ public final class NodesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            int sign = node.indexOf('=');
-            if (sign < 1) {
+            int separator = node.indexOf('=');
+            if (separator < 1) {
                 throw new ClientException(
                         "\"" + node + "\" is not NAME=HOST:PORT, for example b=10.0.0.2:7443");
             }
-            String name = node.substring(0, sign);
-            HostPort address = address(node.substring(sign + 1));
-            nodes.ask(
+            String name = node.substring(0, separator);
+            HostPort address = parseAddress(node.substring(separator + 1));
+            nodes.callServer(
                     NodeServiceGrpcClient.AddNode,
                     AddNodeRequest.newBuilder()
                             .setName(name)
                             .setHost(address.host())
                             .setPort(address.port())
                             .build());
-            nodes.say("added node " + name + "; it becomes a voter once it is running and has caught up");
+            nodes.print("added node " + name + "; it becomes a voter once it is running and has caught up");
             return 0;
         }
 
-        private static HostPort address(String text) {
+        private static HostPort parseAddress(String text) {
             try {
                 return HostPort.parse(text);
             } catch (IllegalArgumentException e) {
@@ -120,10 +120,10 @@ public final class NodesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            nodes.ask(
+            nodes.callServer(
                     NodeServiceGrpcClient.RemoveNode,
                     RemoveNodeRequest.newBuilder().setName(node).setForce(force).build());
-            nodes.say("removed node " + node + "; stop it and empty its data directory");
+            nodes.print("removed node " + node + "; stop it and empty its data directory");
             return 0;
         }
     }
@@ -143,11 +143,11 @@ public final class NodesCommand implements Callable<Integer> {
         @Override
         public Integer call() throws InterruptedException {
             String leader =
-                    nodes.ask(
+                    nodes.callServer(
                                     NodeServiceGrpcClient.TransferLeadership,
                                     TransferLeadershipRequest.newBuilder().setTo(node).build())
                             .getLeader();
-            nodes.say(leader + " is the leader");
+            nodes.print(leader + " is the leader");
             return 0;
         }
     }

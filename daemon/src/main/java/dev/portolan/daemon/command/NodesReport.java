@@ -19,7 +19,7 @@ final class NodesReport {
     /**
  * A more recent contact is shown as "now", because heartbeats arrive several times per second.
  */
-    private static final long NOW_MILLIS = 1000;
+    private static final long RECENT_CONTACT_MILLIS = 1000;
 
     private NodesReport() {}
 
@@ -30,7 +30,7 @@ final class NodesReport {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "LAST CONTACT"));
         nodes.getNodesList().forEach(node -> rows.add(row(node)));
-        return ExplainReport.table(rows) + "\n" + summary(nodes);
+        return ExplainReport.table(rows) + "\n" + quorumSummary(nodes);
     }
 
     /**
@@ -54,29 +54,29 @@ final class NodesReport {
     }
 
     /** Returns each node with its role, in one line. */
-    static String line(ListNodesResponse nodes) {
+    static String oneLine(ListNodesResponse nodes) {
         return nodes.getNodesList().stream()
                         .map(node -> {
                             long silentMillis = node.getProgress().getSilentMillis();
                             return node.getName()
                                     + " ("
                                     + role(node)
-                                    + (silentMillis < NOW_MILLIS
+                                    + (silentMillis < RECENT_CONTACT_MILLIS
                                             ? ""
                                             : ", last contact " + silentMillis / 1000 + " s ago")
                                     + ")";
                         })
                         .collect(Collectors.joining(", "))
                 + "."
-                + summary(nodes).substring(1);
+                + quorumSummary(nodes).substring(1);
     }
 
-    private static String summary(ListNodesResponse nodes) {
+    private static String quorumSummary(ListNodesResponse nodes) {
         long voters =
                 nodes.getNodesList().stream()
                         .filter(node -> node.getRole() != Role.ROLE_JOINING)
                         .count();
-        boolean isLeaders =
+        boolean isLeaderView =
                 nodes.getNodesList().stream()
                         .anyMatch(node ->
                                 node.getRole() == Role.ROLE_LEADER
@@ -85,7 +85,7 @@ final class NodesReport {
                 .formatted(
                         voters / 2 + 1,
                         voters,
-                        isLeaders
+                        isLeaderView
                                 ? ""
                                 : " Node " + nodes.getSeenBy() + " cannot reach a leader, so its view may be stale.");
     }
@@ -100,7 +100,7 @@ final class NodesReport {
                 isKnown ? Long.toString(progress.getEntriesBehind()) : "?",
                 !isKnown
                         ? "?"
-                        : progress.getSilentMillis() < NOW_MILLIS
+                        : progress.getSilentMillis() < RECENT_CONTACT_MILLIS
                                 ? "now"
                                 : progress.getSilentMillis() / 1000 + " s ago");
     }

@@ -37,7 +37,7 @@ public final class PlaceCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Prints the decision without storing anything.")
     private boolean dryRun;
 
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -51,7 +51,7 @@ public final class PlaceCommand implements Callable<Integer> {
                         .setAllVerdicts(true)
                         .build();
         Kubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.port())) {
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             print(client.place(request).getDecision());
         }
         return 0;
@@ -59,18 +59,18 @@ public final class PlaceCommand implements Callable<Integer> {
 
     private void print(PlacementDecision decision) {
         PrintWriter out = spec.commandLine().getOut();
-        Preview made = Preview.of(decision);
+        DecisionDetails details = DecisionDetails.of(decision);
         out.printf(
                 "%s/%s %s: %s%n",
                 decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
                 decision.getWorkload().getName(),
                 dryRun ? "would be placed on" : "is placed on",
-                ExplainReport.clusters(made.clusters()));
+                ExplainReport.formatClusters(details.clusters()));
         out.println("  why      " + decision.getReason());
         out.println("  policy   " + decision.getPolicy());
-        out.println("  decided  at revision " + made.basedOn());
+        out.println("  decided  at revision " + details.basedOn());
         out.println();
-        out.print(ExplainReport.verdicts(made.verdicts()));
+        out.print(ExplainReport.verdictTable(details.verdicts()));
         out.flush();
     }
 }

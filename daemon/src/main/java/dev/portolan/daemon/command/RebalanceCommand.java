@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
 public final class RebalanceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Option(names = "--dry-run", description = "Prints the proposed moves without making them.")
     private boolean dryRun;
@@ -40,45 +40,45 @@ public final class RebalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Kubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.port())) {
-            RebalanceResponse answer =
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            RebalanceResponse response =
                     client.rebalance(
                             RebalanceRequest.newBuilder()
                                     .setDryRun(dryRun)
                                     .setReplicas(replicas)
                                     .setWaves(waves)
                                     .build());
-            spec.commandLine().getOut().print(dryRun ? report(answer) : begun(answer.getName()));
+            spec.commandLine().getOut().print(dryRun ? report(response) : startedMessage(response.getName()));
             spec.commandLine().getOut().flush();
         }
         return 0;
     }
 
-    private static String begun(String name) {
+    private static String startedMessage(String name) {
         return "rebalance started; follow it with: kubectl get rebalance " + name + " --watch\n";
     }
 
     /**
  * Formats a dry run: one row per proposed move, then a summary.
  */
-    static String report(RebalanceResponse answer) {
-        if (answer.getMovesCount() == 0) {
+    static String report(RebalanceResponse response) {
+        if (response.getMovesCount() == 0) {
             return "nothing to rebalance: no move gains more than it costs\n";
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of("WAVE", "NAMESPACE", "WORKLOAD", "REPLICAS", "FROM", "TO", "GAIN", "COST"));
-        answer.getMovesList().forEach(move -> rows.add(row(move)));
-        int replicas = answer.getMovesList().stream().mapToInt(ProposedMove::getReplicas).sum();
+        response.getMovesList().forEach(move -> rows.add(row(move)));
+        int replicas = response.getMovesList().stream().mapToInt(ProposedMove::getReplicas).sum();
         return ExplainReport.table(rows)
                 + String.format(
                         Locale.ROOT,
                         "\n  %d replicas would move, and the total score would improve by %.0f points%s\n",
                         replicas,
-                        answer.getGain(),
-                        answer.getPlaced() == 0
+                        response.getGain(),
+                        response.getPlaced() == 0
                                 ? ""
-                                : "; " + answer.getPlaced() + " unplaced replicas would be placed");
+                                : "; " + response.getPlaced() + " unplaced replicas would be placed");
     }
 
     private static List<String> row(ProposedMove move) {

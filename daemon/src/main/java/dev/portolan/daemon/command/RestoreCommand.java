@@ -1,13 +1,13 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.FirstNode;
+import dev.portolan.control.BackupRestorer;
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupFile;
 import dev.portolan.control.encryption.SecretCipher;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.daemon.ControlPlace;
-import dev.portolan.daemon.NodeKeys;
+import dev.portolan.daemon.ControlNodeLayout;
+import dev.portolan.daemon.EncryptionKeyFile;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
@@ -52,16 +52,16 @@ final class RestoreCommand implements Callable<Integer> {
                 settings.read(
                         dataDir.map(path -> Map.of("node.dataDir", path.toString()))
                                 .orElseGet(Map::of));
-        ControlPlace place = ControlPlace.of(config);
-        Backup read = BackupFile.read(file);
-        new SecretCipher(Optional.of(NodeKeys.file(config)))
-                .requireReadable(read.state().list(ResourceType.SECRETS, Namespace.NONE));
-        Duration age = Duration.between(read.label().taken(), Instant.now());
+        ControlNodeLayout layout = ControlNodeLayout.of(config);
+        Backup contents = BackupFile.read(file);
+        new SecretCipher(Optional.of(EncryptionKeyFile.path(config)))
+                .requireReadable(contents.state().list(ResourceType.SECRETS, Namespace.NONE));
+        Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
         FederationState state =
-                FirstNode.restore(read, age, place.directory(), place.own(), new SecureRandom());
-        backup.say(
-                RestoreReport.text(read.label(), state, place),
-                RestoreReport.json(read.label(), state, place));
+                BackupRestorer.restore(contents, age, layout.directory(), layout.ownAddress(), new SecureRandom());
+        backup.print(
+                RestoreReport.text(contents.metadata(), state, layout),
+                RestoreReport.json(contents.metadata(), state, layout));
         return 0;
     }
 }

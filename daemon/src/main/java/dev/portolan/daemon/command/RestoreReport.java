@@ -2,9 +2,9 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.control.backup.BackupLabel;
+import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.daemon.ControlPlace;
+import dev.portolan.daemon.ControlNodeLayout;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.resource.Json;
 
@@ -16,13 +16,13 @@ import java.util.List;
 final class RestoreReport {
     private RestoreReport() {}
 
-    static String text(BackupLabel label, FederationState state, ControlPlace place) {
+    static String text(BackupMetadata metadata, FederationState state, ControlNodeLayout layout) {
         return "%s: restored %d objects at revision %s%n"
-                        .formatted(place.directory(), state.size(), state.revision())
+                        .formatted(layout.directory(), state.size(), state.revision())
                 + ExplainReport.table(
                         List.of(
-                                List.of("backup", label.taken().toString()),
-                                List.of("node", place.self() + " at " + address(place.own()))))
+                                List.of("backup", metadata.takenAt().toString()),
+                                List.of("node", layout.self() + " at " + address(layout.ownAddress()))))
                 + """
 
                 Next:
@@ -35,13 +35,13 @@ final class RestoreReport {
     /**
  * Returns JSON of the form {@code {"directory": "…", "node": "portolan-1", "address": "10.0.0.1:7443", "taken": "2026-…Z", "revision": 1048581, "objects": 3}}.
  */
-    static ObjectNode json(BackupLabel label, FederationState state, ControlPlace place) {
+    static ObjectNode json(BackupMetadata metadata, FederationState state, ControlNodeLayout layout) {
         return Json.mapper()
                 .createObjectNode()
-                .put("directory", place.directory().toString())
-                .put("node", place.self().value())
-                .put("address", address(place.own()))
-                .put("taken", label.taken().toString())
+                .put("directory", layout.directory().toString())
+                .put("node", layout.self().value())
+                .put("address", address(layout.ownAddress()))
+                .put("taken", metadata.takenAt().toString())
                 .put("revision", state.revision().value())
                 .put("objects", state.size());
     }

@@ -26,19 +26,19 @@ final class SettingsOptions {
             names = "--set",
             paramLabel = "KEY=VALUE",
             description = "Overrides a setting, for example --set api.listen=0.0.0.0:9443.")
-    private Map<String, String> flags = Map.of();
+    private Map<String, String> overrides = Map.of();
 
     /**
  * Reads and validates the settings from the file, the environment and the overrides.
- * @param more settings implied by other options, such as {@code --join}
+ * @param extraOverrides settings implied by other options, such as {@code --join}
  * @throws ClientException if the settings are invalid; the message lists every error
  */
-    PortolanConfig read(Map<String, String> more) throws IOException {
+    PortolanConfig read(Map<String, String> extraOverrides) throws IOException {
         String yaml = file.isPresent() ? Files.readString(file.get()) : "";
-        String name = file.map(Path::toString).orElse("defaults");
-        Map<String, String> set = new HashMap<>(flags);
-        set.putAll(more);
-        return switch (ConfigReader.read(new ConfigSources(name, yaml, System.getenv(), set))) {
+        String sourceName = file.map(Path::toString).orElse("defaults");
+        Map<String, String> allOverrides = new HashMap<>(overrides);
+        allOverrides.putAll(extraOverrides);
+        return switch (ConfigReader.read(new ConfigSources(sourceName, yaml, System.getenv(), allOverrides))) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid invalid ->
                     throw new ClientException("invalid settings:\n" + invalid.describe());

@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
         description = "Shows the control nodes, the member clusters, and any problems.")
 public final class StatusCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
     @Mixin private OutputOptions output;
 
     @Override
@@ -52,8 +52,8 @@ public final class StatusCommand implements Callable<Integer> {
  * Summarises the control nodes. A failure is shown inline, so a user without permission to list them still gets the rest of the report.
  */
     private String controlNodes(Kubeconfig config) throws InterruptedException {
-        try (var caller = new GrpcCaller(config, server.port())) {
-            return NodesReport.line(
+        try (var caller = new GrpcCaller(config, server.grpcPort())) {
+            return NodesReport.oneLine(
                     caller.call(
                             NodeServiceGrpcClient.ListNodes,
                             ListNodesRequest.getDefaultInstance()));

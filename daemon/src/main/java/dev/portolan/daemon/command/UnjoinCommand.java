@@ -6,7 +6,7 @@ import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.join.ClusterClient;
 import dev.portolan.daemon.join.MemberRegistry;
-import dev.portolan.daemon.join.Unjoin;
+import dev.portolan.daemon.join.MemberUnjoin;
 import dev.portolan.model.cluster.ClusterName;
 
 import picocli.CommandLine.Command;
@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
                         + " it up. It also works while the member is down.")
 public final class UnjoinCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
 
@@ -56,7 +56,7 @@ public final class UnjoinCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (var control = new ControlClient(server.kubeconfig());
                 ClusterClient admin = access.open(name).orElse(null)) {
-            new Unjoin(
+            new MemberUnjoin(
                             name,
                             new MemberRegistry(control),
                             Optional.ofNullable(admin),
@@ -70,10 +70,10 @@ public final class UnjoinCommand implements Callable<Integer> {
 
     private void evacuate(ControlClient control) throws InterruptedException {
 
-        try (var placing = new PlacementClient(server.kubeconfig(), server.port())) {
-            var _ = placing.drain(DrainRequest.newBuilder().setCluster(name.value()).build());
-            if (!new DrainWait(name.value(), timeoutSeconds)
-                    .await(control, placing, spec.commandLine().getOut())) {
+        try (var placementClient = new PlacementClient(server.kubeconfig(), server.grpcPort())) {
+            var _ = placementClient.drain(DrainRequest.newBuilder().setCluster(name.value()).build());
+            if (!new DrainWaiter(name.value(), timeoutSeconds)
+                    .await(control, placementClient, spec.commandLine().getOut())) {
                 throw new ClientException(
                         "%s is still a member, because workloads remain on it. Keep them with --orphan, delete them with --force, or cancel with `portolan drain --undo %s`"
                                 .formatted(name, name));

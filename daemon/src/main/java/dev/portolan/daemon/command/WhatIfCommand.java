@@ -35,12 +35,12 @@ import java.util.stream.Collectors;
 public final class WhatIfCommand {
     @Spec private CommandSpec spec;
 
-    @Mixin private ServerOptions server;
+    @Mixin private ControlAccessOptions server;
 
     @Command(description = "Simulates the loss of clusters and everything that runs on them.")
     int lose(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
             throws InterruptedException {
-        return ask(
+        return simulate(
                 clusters.stream()
                         .map(name -> Supposition.newBuilder().setLostCluster(name).build())
                         .toList());
@@ -49,7 +49,7 @@ public final class WhatIfCommand {
     @Command(description = "Simulates draining clusters.")
     int drain(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
             throws InterruptedException {
-        return ask(
+        return simulate(
                 clusters.stream()
                         .map(name -> Supposition.newBuilder().setDrainedCluster(name).build())
                         .toList());
@@ -57,15 +57,15 @@ public final class WhatIfCommand {
 
     @Command(description = "Simulates adding a cluster, given as a MemberCluster with its capacity in the status.")
     int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
-        return ask(List.of(Supposition.newBuilder().setAddedCluster(read(file)).build()));
+        return simulate(List.of(Supposition.newBuilder().setAddedCluster(readManifest(file)).build()));
     }
 
     @Command(description = "Simulates applying a workload, a policy or a quota.")
     int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
-        return ask(List.of(Supposition.newBuilder().setAppliedManifest(read(file)).build()));
+        return simulate(List.of(Supposition.newBuilder().setAppliedManifest(readManifest(file)).build()));
     }
 
-    private static String read(Path file) throws IOException {
+    private static String readManifest(Path file) throws IOException {
         if (!Files.isReadable(file)) {
             throw new ClientException(file + " cannot be read");
         }
@@ -87,7 +87,7 @@ public final class WhatIfCommand {
             throw new ClientException("\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
         }
         Kubeconfig config = server.kubeconfig();
-        return ask(
+        return simulate(
                 List.of(
                         Supposition.newBuilder()
                                 .setScaled(
@@ -108,13 +108,13 @@ public final class WhatIfCommand {
                                 .build()));
     }
 
-    private int ask(List<Supposition> suppositions) throws InterruptedException {
+    private int simulate(List<Supposition> changes) throws InterruptedException {
         Kubeconfig config = server.kubeconfig();
-        try (PlacementClient client = new PlacementClient(config, server.port())) {
-            WhatIfResponse answer =
+        try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            WhatIfResponse response =
                     client.whatIf(
-                            WhatIfRequest.newBuilder().addAllSuppositions(suppositions).build());
-            spec.commandLine().getOut().print(report(answer));
+                            WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
+            spec.commandLine().getOut().print(report(response));
             spec.commandLine().getOut().flush();
         }
         return 0;
@@ -123,18 +123,18 @@ public final class WhatIfCommand {
     /**
  * Formats one row per workload whose placement would change, then a summary.
  */
-    static String report(WhatIfResponse answer) {
-        if (answer.getChangesCount() == 0) {
+    static String report(WhatIfResponse response) {
+        if (response.getChangesCount() == 0) {
             return "nothing would change\n";
         }
         List<List<String>> rows =
-                answer.getChangesList().stream()
+                response.getChangesList().stream()
                         .map(WhatIfCommand::row)
                         .collect(Collectors.toList());
         rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "BEFORE", "AFTER", "UNPLACED", "WHY"));
-        long homeless =
-                answer.getChangesList().stream().filter(change -> change.getUnplaced() > 0).count();
-        return ExplainReport.table(rows) + "\n  %d placements would change, %d of them with unplaced replicas\n".formatted(answer.getChangesCount(), homeless);
+        long withUnplacedReplicas =
+                response.getChangesList().stream().filter(change -> change.getUnplaced() > 0).count();
+        return ExplainReport.table(rows) + "\n  %d placements would change, %d of them with unplaced replicas\n".formatted(response.getChangesCount(), withUnplacedReplicas);
     }
 
     private static List<String> row(SupposedChange change) {
@@ -143,8 +143,8 @@ public final class WhatIfCommand {
                 change.getWorkload().getKind().toLowerCase(Locale.ROOT)
                         + "/"
                         + change.getWorkload().getName(),
-                ExplainReport.clusters(Preview.shares(change.getBeforeList())),
-                ExplainReport.clusters(Preview.shares(change.getAfterList())),
+                ExplainReport.formatClusters(DecisionDetails.toClusterReplicas(change.getBeforeList())),
+                ExplainReport.formatClusters(DecisionDetails.toClusterReplicas(change.getAfterList())),
                 change.getUnplaced() == 0 ? "-" : Integer.toString(change.getUnplaced()),
                 change.getReason());
     }

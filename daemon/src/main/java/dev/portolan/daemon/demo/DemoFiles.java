@@ -66,9 +66,9 @@ record DemoFiles(Path root) implements AutoCloseable {
                     }
 
                     @Override
-                    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException e)
+                    public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException e)
                             throws IOException {
-                        Files.deleteIfExists(folder);
+                        Files.deleteIfExists(directory);
                         return FileVisitResult.CONTINUE;
                     }
                 });

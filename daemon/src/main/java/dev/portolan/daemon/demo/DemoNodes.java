@@ -2,11 +2,11 @@ package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
-import dev.portolan.daemon.Lifecycle;
-import dev.portolan.daemon.NodeKeys;
+import dev.portolan.daemon.ComponentLifecycle;
+import dev.portolan.daemon.EncryptionKeyFile;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
@@ -35,11 +35,11 @@ import java.util.random.RandomGenerator;
  */
 final class DemoNodes {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int HISTORY = 20_000;
+    private static final int HISTORY_CHANGES = 20_000;
     private static final int HISTORY_MEGABYTES = 64;
-    private static final int REQUESTS = 1024;
+    private static final int REQUESTS_PER_CLIENT = 1024;
 
-    private static final int DNS = 1053;
+    private static final int DNS_PORT = 1053;
 
     /**
  * A short DNS ramp-up, so that the user can watch a recovered member regain its traffic.
@@ -49,32 +49,32 @@ final class DemoNodes {
     private final DemoFiles files;
     private final Vertx vertx;
     private final String token;
-    private final List<String> names;
-    private final ClusterName near;
+    private final List<String> serverNames;
+    private final ClusterName nearestMember;
     private final boolean wellKnownPorts;
     private final InstantSource clock;
     private final RandomGenerator random;
 
     /**
  * Creates a launcher.
- * @param names additional addresses for the API server's certificate
- * @param near the member nearest to the control cluster
+ * @param serverNames additional addresses for the API server's certificate
+ * @param nearestMember the member nearest to the control cluster
  * @param wellKnownPorts true if the first node listens on 8443, 8444 and 1053 instead of ephemeral ports
  */
     DemoNodes(
             DemoFiles files,
             Vertx vertx,
             String token,
-            List<String> names,
-            ClusterName near,
+            List<String> serverNames,
+            ClusterName nearestMember,
             boolean wellKnownPorts,
             InstantSource clock,
             RandomGenerator random) {
         this.files = files;
         this.vertx = vertx;
         this.token = token;
-        this.names = List.copyOf(names);
-        this.near = near;
+        this.serverNames = List.copyOf(serverNames);
+        this.nearestMember = nearestMember;
         this.wellKnownPorts = wellKnownPorts;
         this.clock = clock;
         this.random = random;
@@ -83,13 +83,13 @@ final class DemoNodes {
     /**
  * Starts {@code count} nodes concurrently and registers them with {@code lifecycle}, which closes them.
  */
-    List<PortolanNode> start(int count, Lifecycle lifecycle)
+    List<PortolanNode> start(int count, ComponentLifecycle lifecycle)
             throws IOException, InterruptedException {
-        List<PortolanConfig.Peer> peers = peers(count);
+        List<PortolanConfig.Peer> peers = allocatePeers(count);
         // Create the encryption key and the certificate authority first; nodes that start
         // concurrently would each generate their own.
-        NodeKeys.createForNewCluster(config(0, peers));
-        var _ = CertificateAuthority.in(files.pki(), "portolan", clock);
+        EncryptionKeyFile.createForNewCluster(config(0, peers));
+        var _ = CertificateAuthority.loadOrCreate(files.pki(), "portolan", clock);
         List<Future<PortolanNode>> starting = new ArrayList<>();
         List<PortolanNode> nodes = new ArrayList<>();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -99,7 +99,7 @@ final class DemoNodes {
                         executor.submit(() ->
                                 lifecycle.add(
                                         config.node().name(),
-                                        PortolanNode.start(config, surroundings()))));
+                                        PortolanNode.start(config, environment()))));
             }
             for (Future<PortolanNode> node : starting) {
                 nodes.add(node.get());
@@ -113,11 +113,11 @@ final class DemoNodes {
         return nodes;
     }
 
-    private PortolanNode.Surroundings surroundings() {
-        return new PortolanNode.Surroundings(
+    private PortolanNode.Environment environment() {
+        return new PortolanNode.Environment(
                 vertx,
-                new BearerTokens(Map.of(token, Identity.administrator("demo"))),
-                PortolanNode.Pace.DEMO,
+                new BearerTokens(Map.of(token, UserIdentity.administrator("demo"))),
+                PortolanNode.LoopTiming.DEMO,
                 clock,
                 random);
     }
@@ -125,7 +125,7 @@ final class DemoNodes {
     /**
  * Writes a node's Corefile. It extends the built-in one with {@code spill}, which omits full members, {@code why}, which explains answers, and {@code reload}, so that the user can edit it while the demo runs.
  */
-    private Path corefile(int index, boolean wellKnown) {
+    private Path writeCorefile(int index, boolean wellKnown) {
         Path file = files.corefile(index);
         try {
             Files.writeString(
@@ -145,10 +145,10 @@ final class DemoNodes {
                     }
                     """
                             .formatted(
-                                    wellKnown ? DNS : 0,
-                                    at(wellKnown ? 8080 : 0),
-                                    at(wellKnown ? 8181 : 0),
-                                    at(wellKnown ? 9153 : 0)));
+                                    wellKnown ? DNS_PORT : 0,
+                                    loopback(wellKnown ? 8080 : 0),
+                                    loopback(wellKnown ? 8181 : 0),
+                                    loopback(wellKnown ? 9153 : 0)));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
@@ -165,22 +165,22 @@ final class DemoNodes {
                         false,
                         Duration.ofSeconds(1),
                         Duration.ofMillis(200),
-                        HISTORY,
+                        HISTORY_CHANGES,
                         HISTORY_MEGABYTES,
-                        REQUESTS,
+                        REQUESTS_PER_CLIENT,
                         Optional.empty()),
                 PortolanConfig.Storage.DEFAULTS,
-                new PortolanConfig.Api(at(wellKnown ? 8443 : 0), files.pki(), names, List.of()),
-                new PortolanConfig.Grpc(at(wellKnown ? 8444 : 0)),
+                new PortolanConfig.Api(loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
+                new PortolanConfig.Grpc(loopback(wellKnown ? 8444 : 0)),
                 PortolanConfig.Fairness.DEFAULT,
                 SecurityConfig.DEFAULTS,
                 new PortolanConfig.Dns(
-                        Optional.of(corefile(index, wellKnown)),
-                        Optional.of(near.value()),
-                        at(wellKnown ? DNS : 0),
-                        at(wellKnown ? 8080 : 0),
-                        at(wellKnown ? 8181 : 0),
-                        at(wellKnown ? 9153 : 0),
+                        Optional.of(writeCorefile(index, wellKnown)),
+                        Optional.of(nearestMember.value()),
+                        loopback(wellKnown ? DNS_PORT : 0),
+                        loopback(wellKnown ? 8080 : 0),
+                        loopback(wellKnown ? 8181 : 0),
+                        loopback(wellKnown ? 9153 : 0),
                         new PortolanConfig.DnsUdp(false, Optional.empty(), 0),
                         SLOW_START,
                         List.of()),
@@ -189,20 +189,20 @@ final class DemoNodes {
                 new PortolanConfig.Telemetry(Optional.empty()));
     }
 
-    private static HostPort at(int port) {
+    private static HostPort loopback(int port) {
         return new HostPort(LOOPBACK, port);
     }
 
-    private static List<PortolanConfig.Peer> peers(int count) {
+    private static List<PortolanConfig.Peer> allocatePeers(int count) {
         List<PortolanConfig.Peer> peers = new ArrayList<>();
-        List<ServerSocket> taken = new ArrayList<>();
+        List<ServerSocket> reserved = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
                 ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                taken.add(socket);
-                peers.add(new PortolanConfig.Peer("node-" + (i + 1), at(socket.getLocalPort())));
+                reserved.add(socket);
+                peers.add(new PortolanConfig.Peer("node-" + (i + 1), loopback(socket.getLocalPort())));
             }
-            for (ServerSocket socket : taken) {
+            for (ServerSocket socket : reserved) {
                 socket.close();
             }
             return peers;

@@ -24,12 +24,12 @@ final class MemberSecrets {
                 .put("namespace", Namespace.SYSTEM.name());
         root.put("type", "Opaque");
         root.putObject("data")
-                .put("token", encode(member.adminToken()))
-                .put("ca.crt", encode(member.caCertificate()));
-        return Document.owning(root);
+                .put("token", base64(member.adminToken()))
+                .put("ca.crt", base64(member.caCertificate()));
+        return Document.wrap(root);
     }
 
-    private static String encode(String text) {
+    private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

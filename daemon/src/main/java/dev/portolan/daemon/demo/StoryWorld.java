@@ -30,22 +30,22 @@ interface StoryWorld {
     /**
  * Sets the round-trip time between two members, in both directions.
  */
-    void delay(ClusterName one, ClusterName other, double millis);
+    void setRoundTrip(ClusterName first, ClusterName second, double millis);
 
     /**
  * Returns the simulated round-trip time between two members.
  */
-    double roundTrip(ClusterName one, ClusterName other);
+    double roundTripMillis(ClusterName first, ClusterName second);
 
     /**
  * Uses up a member's free capacity with a workload that the federation does not manage.
  */
-    void fill(ClusterName member);
+    void exhaustCapacity(ClusterName member);
 
     /**
- * Deletes the workload that {@link #fill} created.
+ * Deletes the workload that {@link #exhaustCapacity} created.
  */
-    void empty(ClusterName member);
+    void releaseCapacity(ClusterName member);
 
     /**
  * Resolves a name as a client outside all members. Returns the addresses in answer order.
@@ -60,17 +60,17 @@ interface StoryWorld {
     /**
  * Returns the DNS server's explanation of its answer to a client inside a member, with one line per candidate.
  */
-    String why(String name, ClusterName client);
+    String explainAnswer(String name, ClusterName client);
 
     /**
  * Returns the member whose address range contains the address.
  */
-    Optional<ClusterName> owner(String address);
+    Optional<ClusterName> memberOf(String address);
 
     /**
  * Returns true if the member's address range contains the address.
  */
-    boolean leadsTo(ClusterName member, String address);
+    boolean ownsAddress(ClusterName member, String address);
 
     /**
  * Reads the database's journal from a member's disk. A missing file yields an empty journal.

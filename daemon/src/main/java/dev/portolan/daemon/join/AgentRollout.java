@@ -19,7 +19,7 @@ final class AgentRollout {
     /**
  * Returns the reason why the rollout is incomplete, from the Deployment's or pods' status; empty once it is complete.
  */
-    static Optional<String> obstacle(ClusterClient cluster) {
+    static Optional<String> findBlocker(ClusterClient cluster) {
         Optional<Document> deployment = cluster.get(MemberManifests.AGENT);
         if (deployment.isEmpty()) {
             return Optional.of("the agent's Deployment does not exist");
@@ -34,7 +34,7 @@ final class AgentRollout {
                                 Namespace.SYSTEM,
                                 deployment.get().textMap("spec", "selector", "matchLabels"));
         return Stream.concat(
-                        condition(deployment.get(), "ReplicaFailure", "True"),
+                        conditionMessages(deployment.get(), "ReplicaFailure", "True"),
                         pods.stream().flatMap(AgentRollout::problems))
                 .map(problem -> "the agent cannot start: " + problem)
                 .findFirst()
@@ -63,10 +63,10 @@ final class AgentRollout {
                                                 ? "; load the image into the cluster, or name one"
                                                         + " that it can pull with --image"
                                                 : ""));
-        return Stream.concat(condition(pod, "PodScheduled", "False"), containers);
+        return Stream.concat(conditionMessages(pod, "PodScheduled", "False"), containers);
     }
 
-    private static Stream<String> condition(Document object, String type, String status) {
+    private static Stream<String> conditionMessages(Document object, String type, String status) {
         return object.items("status", "conditions").stream()
                 .filter(condition ->
                         condition.path("type").asText().equals(type)

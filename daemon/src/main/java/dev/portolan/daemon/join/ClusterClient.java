@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
-import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.apply.ResourceTypeResolver;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberApi;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -37,14 +37,14 @@ public final class ClusterClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String FIELD_MANAGER = "?fieldManager=portolan-join";
 
-    private final MemberClients clients = new MemberClients(TIMEOUT);
+    private final MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
     private final MemberConnection connection;
     private final Optional<String> serverName;
 
     private ClusterClient(
             ClusterName name,
             Optional<String> serverName,
-            Function<MemberClients, KubernetesClient> open) {
+            Function<MemberClientFactory, KubernetesClient> open) {
         this.serverName = serverName;
         connection = new MemberConnection(name, open.apply(clients), TIMEOUT);
     }
@@ -133,25 +133,25 @@ public final class ClusterClient implements AutoCloseable {
  * Deletes an object and its dependents. Does nothing if the object does not exist.
  */
     void delete(ResourceKey key) {
-        MemberApi.Answer answer =
+        MemberApi.Response response =
                 connection
                         .api()
                         .send("DELETE", path(key) + "?propagationPolicy=Background", null, null);
-        if (answer.code() != 404) {
-            connection.api().require("delete " + key, answer);
+        if (response.code() != 404) {
+            connection.api().requireSuccess("delete " + key, response);
         }
     }
 
     /** Returns the key of an object of a built-in kind. */
     static ResourceKey keyOf(Document object) {
         return new ResourceKey(
-                TemplateTypes.of(object.apiVersion(), object.kind(), List.of()),
+                ResourceTypeResolver.resolve(object.apiVersion(), object.kind(), List.of()),
                 object.namespace(),
                 object.name());
     }
 
     private Document send(String action, String method, String path, String type, Document body) {
-        return connection.api().require(action, connection.api().send(method, path, type, body));
+        return connection.api().requireSuccess(action, connection.api().send(method, path, type, body));
     }
 
     private String path(ResourceKey key) {

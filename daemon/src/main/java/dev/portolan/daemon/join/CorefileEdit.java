@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class CorefileEdit {
     private static final String BEGIN = "# BEGIN portolan join";
     private static final String END = "# END portolan join";
-    private static final Pattern OWN_BLOCK =
+    private static final Pattern MANAGED_BLOCK =
             Pattern.compile(BEGIN + ".*?" + END + "\n?", Pattern.DOTALL);
     private static final Pattern ZONE =
             Pattern.compile("^[^#\n]*clusterset\\.local", Pattern.MULTILINE);
@@ -39,20 +39,20 @@ final class CorefileEdit {
                         END);
     }
 
-    static String with(String corefile, String block) {
-        String rest = without(corefile);
+    static String withBlock(String corefile, String block) {
+        String rest = withoutBlock(corefile);
         return rest + (rest.isEmpty() || rest.endsWith("\n") ? "" : "\n") + block;
     }
 
-    static String without(String corefile) {
-        return OWN_BLOCK.matcher(corefile).replaceAll("");
+    static String withoutBlock(String corefile) {
+        return MANAGED_BLOCK.matcher(corefile).replaceAll("");
     }
 
     /**
  * Returns true if the zone appears outside the managed block. CoreDNS fails to start with two blocks for one zone.
  */
     static boolean servesZoneAlready(String corefile) {
-        return ZONE.matcher(without(corefile)).find();
+        return ZONE.matcher(withoutBlock(corefile)).find();
     }
 
     /**

@@ -34,24 +34,24 @@ final class JoinAddresses {
         if (!resolve("--kubeconfig", server).isLoopbackAddress()) {
             return controlNode(server.getHost(), server);
         }
-        String remedy =
+        String errorMessage =
                 "cannot determine the address at which the member reaches " + server + "; set it with --control-address";
         if (nodeAddresses.isEmpty()) {
-            throw new ClientException(remedy);
+            throw new ClientException(errorMessage);
         }
         try (var socket = new DatagramSocket()) {
             socket.connect(
                     new InetSocketAddress(nodeAddresses.getFirst(), DNS_PORT)); // sends nothing
-            return controlNode(literal(socket.getLocalAddress()), server);
+            return controlNode(toUrlHost(socket.getLocalAddress()), server);
         } catch (IOException e) {
-            throw new ClientException(remedy, e);
+            throw new ClientException(errorMessage, e);
         }
     }
 
     /** Returns {@code IP:PORT}, since CoreDNS forwards only to addresses. */
     static String resolver(String address) {
         URI parsed = parse("--resolver", address, DNS_PORT);
-        return literal(resolve("--resolver", parsed)) + ":" + parsed.getPort();
+        return toUrlHost(resolve("--resolver", parsed)) + ":" + parsed.getPort();
     }
 
     static Gateway gateway(String address) {
@@ -93,7 +93,7 @@ final class JoinAddresses {
         }
     }
 
-    private static String literal(InetAddress address) {
+    private static String toUrlHost(InetAddress address) {
         String text = address.getHostAddress();
         return text.contains(":") ? "[" + text + "]" : text;
     }

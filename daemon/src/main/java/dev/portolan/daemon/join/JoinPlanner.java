@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
@@ -33,41 +33,41 @@ final class JoinPlanner {
      * @param server the API server in the member's kubeconfig
      * @param installed the result of an earlier, possibly interrupted join
      */
-    record Facts(
+    record ObservedState(
             String clusterId,
             String server,
             NodeTopology nodes,
-            Optional<Installation> installed,
+            Optional<MemberInstallation> installed,
             String federation,
             List<MemberCluster> members) {}
 
     private final ClusterName name;
     private final JoinOptions options;
-    private final Facts facts;
+    private final ObservedState observed;
     private final Optional<MemberCluster> existing;
 
     /**
  * Creates a planner.
  * @throws ClientException if the name belongs to another cluster, or the cluster has joined under another name or federation
  */
-    JoinPlanner(ClusterName name, JoinOptions options, Facts facts) {
+    JoinPlanner(ClusterName name, JoinOptions options, ObservedState observed) {
         this.name = name;
         this.options = options;
-        this.facts = facts;
+        this.observed = observed;
         existing =
-                facts.members().stream().filter(member -> member.name().equals(name)).findFirst();
+                observed.members().stream().filter(member -> member.name().equals(name)).findFirst();
         checkIdentity();
     }
 
     private void checkIdentity() {
-        for (MemberCluster member : facts.members()) {
+        for (MemberCluster member : observed.members()) {
             String id = member.status().clusterId();
             boolean sameCluster =
                     id.isEmpty()
-                            ? previous()
+                            ? previousInstallation()
                                     .filter(earlier -> earlier.member().equals(member.name()))
                                     .isPresent()
-                            : id.equals(facts.clusterId());
+                            : id.equals(observed.clusterId());
             if (sameCluster && !member.name().equals(name)) {
                 throw new ClientException(
                         "this cluster is already the member %s; to rename it, run `portolan unjoin %s` first"
@@ -79,8 +79,8 @@ final class JoinPlanner {
                                 .formatted(name, name));
             }
         }
-        if (facts.installed().isPresent() && previous().isEmpty() && !options.adopt) {
-            Installation other = facts.installed().get();
+        if (observed.installed().isPresent() && previousInstallation().isEmpty() && !options.adopt) {
+            MemberInstallation other = observed.installed().get();
             throw new ClientException(
                     "this cluster is the member %s of another federation at %s; unjoin it there, or use --adopt if that control cluster is lost"
                             .formatted(other.member(), other.controlNodes().getFirst()));
@@ -96,31 +96,31 @@ final class JoinPlanner {
 
     /** Returns true if tokens that the ServiceAccount issued so far must stop working. */
     boolean revokesEarlierTokens() {
-        return facts.installed().isPresent()
-                && (previous().isEmpty()
+        return observed.installed().isPresent()
+                && (previousInstallation().isEmpty()
                         || (mode() == ConnectionMode.Pull && !wasInstalledInPullMode()));
     }
 
     boolean wasInstalledInPullMode() {
-        return facts.installed()
+        return observed.installed()
                 .filter(earlier -> earlier.mode() == ConnectionMode.Pull)
                 .isPresent();
     }
 
-    Installation installation(Kubeconfig control) {
-        Optional<Installation> addresses =
-                previous().filter(_ -> options.controlAddresses.isEmpty());
+    MemberInstallation installation(Kubeconfig control) {
+        Optional<MemberInstallation> addresses =
+                previousInstallation().filter(_ -> options.controlAddresses.isEmpty());
         List<URI> nodes =
                 addresses
-                        .map(Installation::controlNodes)
+                        .map(MemberInstallation::controlNodes)
                         .orElseGet(() -> controlNodes(control.server()));
         List<String> resolvers =
                 options.resolvers.isEmpty()
-                        ? previous().map(Installation::chosenResolvers).orElse(List.of())
+                        ? previousInstallation().map(MemberInstallation::chosenResolvers).orElse(List.of())
                         : options.resolvers.stream().map(JoinAddresses::resolver).toList();
         String image =
                 options.image
-                        .or(() -> facts.installed().map(Installation::image))
+                        .or(() -> observed.installed().map(MemberInstallation::image))
                         .orElse(JoinOptions.DEFAULT_IMAGE);
         if (mode() == ConnectionMode.Pull && control.skipsVerification()) {
             throw new ClientException(
@@ -128,18 +128,18 @@ final class JoinPlanner {
                             + " insecure-skip-tls-verify in your kubeconfig with"
                             + " certificate-authority");
         }
-        return new Installation(
+        return new MemberInstallation(
                 name,
-                facts.federation(),
+                observed.federation(),
                 mode(),
                 image,
                 nodes,
                 control.authority()
-                        .or(() -> previous().map(Installation::controlAuthority))
+                        .or(() -> previousInstallation().map(MemberInstallation::controlAuthority))
                         .orElse(""),
                 resolvers,
                 options.skipDns
-                        .or(() -> facts.installed().map(Installation::skipDns))
+                        .or(() -> observed.installed().map(MemberInstallation::skipDns))
                         .orElse(false));
     }
 
@@ -151,7 +151,7 @@ final class JoinPlanner {
                     options.labels.forEach(
                             (key, value) -> root.withObject("/metadata/labels").put(key, value));
                     if (options.adopt) {
-                        root.withObject("/metadata/annotations").put(Adoption.ANNOTATION, "true");
+                        root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true");
                     }
                     ObjectNode spec =
                             root.withObject("/spec")
@@ -161,11 +161,11 @@ final class JoinPlanner {
                     spec.withObject("/credentialsRef")
                             .put("namespace", secret.namespace().name())
                             .put("name", secret.name());
-                    choose(options.provider, MemberCluster.Spec::provider, facts.nodes().provider())
+                    choose(options.provider, MemberCluster.Spec::provider, observed.nodes().provider())
                             .ifPresent(provider -> spec.put("provider", provider));
-                    choose(options.region, MemberCluster.Spec::region, facts.nodes().region())
+                    choose(options.region, MemberCluster.Spec::region, observed.nodes().region())
                             .ifPresent(region -> spec.put("region", region));
-                    facts.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
+                    observed.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
                     networks().forEach(network -> spec.withArray("/networks").add(network));
                     options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
                     options.gateway.ifPresent(gateway ->
@@ -176,20 +176,20 @@ final class JoinPlanner {
 /**
  * Returns the settings of an earlier join to this same federation.
  */
-    private Optional<Installation> previous() {
-        return facts.installed().filter(earlier -> earlier.federation().equals(facts.federation()));
+    private Optional<MemberInstallation> previousInstallation() {
+        return observed.installed().filter(earlier -> earlier.federation().equals(observed.federation()));
     }
 
     private ConnectionMode mode() {
         return options.mode
-                .or(() -> facts.installed().map(Installation::mode))
+                .or(() -> observed.installed().map(MemberInstallation::mode))
                 .or(() -> existing.map(member -> member.spec().mode()))
                 .orElse(ConnectionMode.Push);
     }
 
     private List<URI> controlNodes(URI server) {
         return options.controlAddresses.isEmpty()
-                ? List.of(JoinAddresses.defaultControlNode(server, facts.nodes().addresses()))
+                ? List.of(JoinAddresses.defaultControlNode(server, observed.nodes().addresses()))
                 : options.controlAddresses.stream()
                         .map(address -> JoinAddresses.controlNode(address, server))
                         .toList();
@@ -200,7 +200,7 @@ final class JoinPlanner {
                 ? IN_CLUSTER_ENDPOINT
                 : choose(options.endpoint, MemberCluster.Spec::endpoint, "")
                         .filter(url -> !url.equals(IN_CLUSTER_ENDPOINT))
-                        .orElse(facts.server());
+                        .orElse(observed.server());
     }
 
     /**
@@ -213,7 +213,7 @@ final class JoinPlanner {
         }
         return Stream.concat(
                         existing.stream().flatMap(member -> member.spec().networks().stream()),
-                        facts.nodes().networksOutside(facts.members()).stream())
+                        observed.nodes().networksOutside(observed.members()).stream())
                 .toList();
     }
 

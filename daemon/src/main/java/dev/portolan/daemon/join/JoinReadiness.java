@@ -20,15 +20,15 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
  * @throws ClientException on timeout
  */
     void awaitAgent(Duration timeout) throws InterruptedException {
-        Optional<String> obstacle =
-                Polling.until(
-                        () -> AgentRollout.obstacle(cluster).or(this::notReady), timeout, progress);
-        if (obstacle.isPresent()) {
+        Optional<String> blocker =
+                BlockerPoller.awaitCleared(
+                        () -> AgentRollout.findBlocker(cluster).or(this::notReadyReason), timeout, progress);
+        if (blocker.isPresent()) {
             throw new ClientException(
                     "the join is not complete after "
                             + timeout.toSeconds()
                             + " s: "
-                            + obstacle.get()
+                            + blocker.get()
                             + "\nFix that, and run the same command again.");
         }
     }
@@ -38,13 +38,13 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
  */
     void awaitDns() throws InterruptedException {
         progress.accept(
-                Polling.until(this::dnsError, DNS_TIMEOUT, _ -> {})
+                BlockerPoller.awaitCleared(this::dnsError, DNS_TIMEOUT, _ -> {})
                         .map(error ->
                                 "warning: " + error + "; `portolan doctor` says what to check")
                         .orElse("clusterset.local resolves in the agent's pod"));
     }
 
-    private Optional<String> notReady() {
+    private Optional<String> notReadyReason() {
         MemberCluster member = member();
         if (!member.isReady()) {
             return Optional.of(

@@ -3,9 +3,9 @@ package dev.portolan.daemon.join;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
-import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.apply.ResourceTypeResolver;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.pull.JoinToken;
@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 /**
  * The cleanup of {@code portolan unjoin}, which removes a federation's objects and agent from a cluster. Every step is idempotent.
  */
-record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> progress) {
+record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<String> progress) {
     /**
  * Types whose deletion would destroy data, or objects that Portolan does not own.
  */
     private static final Set<ResourceType> NEVER_DELETED =
-            Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES, TemplateTypes.DEFINITIONS);
+            Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES, ResourceTypeResolver.CRDS);
 
     /**
  * Types that indicate the user's own objects in {@code portolan-system}. If any exist, the namespace is not deleted.
@@ -64,15 +64,15 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
  */
     void releaseObjects(boolean orphan) {
         int deleted = 0;
-        int kept = 0;
-        for (ApiCatalog.Resource resource : cluster.connection().discover().preferred().values()) {
-            for (Document object : propagated(resource)) {
+        int retained = 0;
+        for (ApiCatalog.Resource resource : cluster.connection().discover().preferredVersions().values()) {
+            for (Document object : listPropagated(resource)) {
                 var key = new ResourceKey(resource.type(), object.namespace(), object.name());
                 if (NEVER_DELETED.contains(key.type())
-                        || Marks.isShared(key)
-                        || (orphan && !object.labels().containsKey(Marks.DERIVED))) {
-                    cluster.patch(key, MemberCleanup::removeMarks);
-                    kept++;
+                        || ManagedMetadata.isShared(key)
+                        || (orphan && !object.labels().containsKey(ManagedMetadata.DERIVED))) {
+                    cluster.patch(key, MemberCleanup::removeOwnershipMetadata);
+                    retained++;
                 } else {
                     retainClaims(key, object);
                     cluster.delete(key);
@@ -82,15 +82,15 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
         }
         progress.accept(
                 "deleted %d propagated objects and left %d to the cluster; namespaces and volume claims always stay"
-                        .formatted(deleted, kept));
+                        .formatted(deleted, retained));
     }
 
     /**
      * Removes the rest of the installation. A CRD stays while the cluster has objects of its kind.
      */
     void uninstall() throws InterruptedException {
-        new ClusterDns(cluster).restore();
-        List.of(AgentObjects.HEARTBEAT, AgentObjects.REPORT, JoinToken.SECRET, Installation.KEY)
+        new CoreDnsForwarding(cluster).restore();
+        List.of(AgentObjects.HEARTBEAT, AgentObjects.REPORT, JoinToken.SECRET, MemberInstallation.KEY)
                 .forEach(cluster::delete);
         List<ResourceKey> unused =
                 MemberManifests.shared().stream()
@@ -103,7 +103,7 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
                         .toList();
         unused.forEach(cluster::delete);
         Optional<String> remaining =
-                Polling.until(
+                BlockerPoller.awaitCleared(
                         () ->
                                 unused.stream()
                                         .filter(key -> cluster.get(key).isPresent())
@@ -157,30 +157,30 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
     /**
  * Lists the objects that this federation propagated. Controllers copy the federation's label to their children, so objects with an owner or without a content digest are excluded.
  */
-    private List<Document> propagated(ApiCatalog.Resource resource) {
-        MemberApi.Answer trial = cluster.connection().api().get(resource.path("", "") + "?limit=1");
-        if (!trial.isSuccess()) {
+    private List<Document> listPropagated(ApiCatalog.Resource resource) {
+        MemberApi.Response probe = cluster.connection().api().get(resource.path("", "") + "?limit=1");
+        if (!probe.isSuccess()) {
             if (!Set.of(403, 404, 405)
-                    .contains(trial.code())) { // forbidden or not listable
+                    .contains(probe.code())) { // forbidden or not listable
                 progress.accept(
-                        "warning: " + resource.type() + " were not cleaned up: " + trial.message());
+                        "warning: " + resource.type() + " were not cleaned up: " + probe.message());
             }
             return List.of();
         }
         return cluster
                 .connection()
-                .list(resource.type(), Namespace.NONE, Map.of(Marks.FEDERATION, federation))
+                .list(resource.type(), Namespace.NONE, Map.of(ManagedMetadata.FEDERATION, federationUid))
                 .stream()
                 .filter(object ->
-                        federation.equals(object.labels().get(Marks.FEDERATION))
-                                && !Marks.content(object).isEmpty()
+                        federationUid.equals(object.labels().get(ManagedMetadata.FEDERATION))
+                                && !ManagedMetadata.contentDigest(object).isEmpty()
                                 && !object.has("metadata", "ownerReferences"))
                 .toList();
     }
 
-    private static void removeMarks(ObjectNode patch) {
-        patch.withObject("/metadata/labels").putNull(Marks.FEDERATION);
-        List.of(Marks.CONTENT, Marks.REVISION, Marks.SHARE, Marks.TERM)
+    private static void removeOwnershipMetadata(ObjectNode patch) {
+        patch.withObject("/metadata/labels").putNull(ManagedMetadata.FEDERATION);
+        List.of(ManagedMetadata.CONTENT_DIGEST, ManagedMetadata.REVISION, ManagedMetadata.SHARE, ManagedMetadata.TERM)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.MemberDefinitions;
+import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.resource.Document;
@@ -39,7 +39,7 @@ final class MemberManifests {
     static List<Document> shared() {
         return Stream.concat(
                         Stream.of(object("v1", "Namespace", NAMESPACE)),
-                        MemberDefinitions.definitions().stream())
+                        MemberCrds.definitions().stream())
                 .map(MemberManifests::labelled)
                 .toList();
     }
@@ -47,7 +47,7 @@ final class MemberManifests {
     /**
  * Returns the objects that only Portolan uses, in apply order.
  */
-    static List<Document> own(Installation installation) {
+    static List<Document> owned(MemberInstallation installation) {
         List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
         objects.addAll(access());
         if (installation.mode() == ConnectionMode.Pull) {
@@ -65,18 +65,18 @@ final class MemberManifests {
  * Returns the ServiceAccount and RBAC objects with which the control cluster manages the member.
  */
     static List<Document> access() {
-        return load("access.yaml");
+        return loadResource("access.yaml");
     }
 
 /**
  * Returns the objects that only pull mode needs.
  */
     static List<Document> pullOnly() {
-        return load("pull.yaml");
+        return loadResource("pull.yaml");
     }
 
     static List<Document> agent() {
-        return load("agent.yaml");
+        return loadResource("agent.yaml");
     }
 
     /** Returns true if a join created the object. */
@@ -98,7 +98,7 @@ final class MemberManifests {
                 });
     }
 
-    private static Document configured(Document deployment, Installation installation) {
+    private static Document configured(Document deployment, MemberInstallation installation) {
         return deployment.edit(root -> {
             ArrayNode arguments =
                     root.withObject("/spec/template/spec/containers/0")
@@ -115,7 +115,7 @@ final class MemberManifests {
         return object.edit(root -> root.withObject("/metadata/labels").put(MANAGED_BY, MANAGER));
     }
 
-    private static List<Document> load(String file) {
+    private static List<Document> loadResource(String file) {
         try (InputStream yaml =
                 Objects.requireNonNull(MemberManifests.class.getResourceAsStream(file), file)) {
             return KubectlApply.read(file, new String(yaml.readAllBytes(), UTF_8));

@@ -3,7 +3,7 @@ package dev.portolan.daemon.join;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.members.connect.MemberAccess;
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
@@ -52,7 +52,7 @@ public final class MemberRegistry {
     /**
  * Returns the name of the member with this cluster ID, if any.
  */
-    Optional<ClusterName> holderOf(String clusterId) {
+    Optional<ClusterName> findByClusterId(String clusterId) {
         return members().stream()
                 .filter(member -> member.status().clusterId().equals(clusterId))
                 .map(MemberCluster::name)
@@ -89,7 +89,7 @@ public final class MemberRegistry {
     /** Stores the digest of a new join token, which invalidates the previous token. */
     public JoinToken issueJoinToken(ResourceKey secret, Duration validity) {
         JoinToken token = JoinToken.generate(new SecureRandom());
-        merge(SecretKeys.create(secret, token.controlValues(now().plus(validity))));
+        merge(SecretData.create(secret, token.controlSecretValues(now().plus(validity))));
         return token;
     }
 
@@ -118,9 +118,9 @@ public final class MemberRegistry {
     }
 
     void delete(ResourceKey key) {
-        ControlClient.Answer answer = control.send("DELETE", path(key), "", "");
-        if (answer.status() != 404) {
-            ControlClient.require(answer, "delete " + key);
+        ControlClient.Answer response = control.send("DELETE", path(key), "", "");
+        if (response.status() != 404) {
+            ControlClient.require(response, "delete " + key);
         }
     }
 
@@ -138,9 +138,9 @@ public final class MemberRegistry {
 
     private void write(String method, Document object, String query) {
         ResourceKey key = ClusterClient.keyOf(object);
-        ControlClient.Answer answer =
+        ControlClient.Answer response =
                 control.upsert(method, path(key.type(), key.namespace(), ""), object, query);
-        ControlClient.require(answer, "write " + key);
+        ControlClient.require(response, "write " + key);
     }
 
     private static String path(ResourceKey key) {

@@ -41,7 +41,7 @@ record NodeTopology(
                                 .flatMap(node -> node.items("status", "addresses").stream())
                                 .map(address -> address.path("address").asText())
                                 .filter(address ->
-                                        Cidr.bytesOf(address).isPresent()
+                                        Cidr.parseAddress(address).isPresent()
                                                 && address.matches(".*[.:].*"))),
                 distinct(
                         nodes.stream()
@@ -63,7 +63,7 @@ record NodeTopology(
                                 .map(address -> address + (address.contains(":") ? "/128" : "/32")),
                         podSubnets.stream())
                 .filter(network ->
-                        Cidr.bytesOf(network.replaceAll("/.*", ""))
+                        Cidr.parseAddress(network.replaceAll("/.*", ""))
                                 .filter(first -> known.locate(first).isEmpty())
                                 .isPresent())
                 .toList();

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 
 /**
  * Drops the error that Vert.x logs for each open stream when a member's connection breaks. Portolan
@@ -14,7 +14,7 @@ public final class MemberConnectionLogFilter extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
         return event.getLoggerName().equals("io.vertx.core.net.impl.ConnectionBase")
-                        && event.getMDCPropertyMap().containsKey(MemberClients.LOG_CONTEXT)
+                        && event.getMDCPropertyMap().containsKey(MemberClientFactory.LOG_CONTEXT)
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
     }

@@ -32,11 +32,11 @@ public final class PlacementMetrics {
     };
 
     private final MeterRegistry registry;
-    private final Timer decisions;
+    private final Timer decisionTimer;
 
     public PlacementMetrics(MeterRegistry registry) {
         this.registry = registry;
-        this.decisions =
+        this.decisionTimer =
                 Timer.builder("portolan.decision")
                         .description("Duration of one scheduling decision.")
                         .serviceLevelObjectives(BUCKETS)
@@ -46,11 +46,11 @@ public final class PlacementMetrics {
     /**
  * Registers the gauges for leadership and the store's revision.
  */
-    public void watch(Leadership leadership, ResourceStore store) {
-        Gauge.builder("portolan.leading", leadership, it -> it.leading().isPresent() ? 1 : 0)
+    public void registerGauges(Leadership leadership, ResourceStore store) {
+        Gauge.builder("portolan.leading", leadership, source -> source.leaderTerm().isPresent() ? 1 : 0)
                 .description("1 if this node is the leader of the control cluster, otherwise 0.")
                 .register(registry);
-        Gauge.builder("portolan.revision", store, it -> it.revision().value())
+        Gauge.builder("portolan.revision", store, source -> source.revision().value())
                 .description("Latest store revision that this node has applied.")
                 .register(registry);
     }
@@ -58,39 +58,39 @@ public final class PlacementMetrics {
     /**
  * Wraps a sink to count its events.
  */
-    public EventSink counting(EventSink sink) {
-        return (about, severity, reason, message) -> {
+    public EventSink counted(EventSink sink) {
+        return (object, severity, reason, message) -> {
             registry.counter(
                             "portolan.events",
                             "kind",
-                            about.content().kind(),
+                            object.content().kind(),
                             "type",
                             severity.name(),
                             "reason",
                             reason)
                     .increment();
-            sink.record(about, severity, reason, message);
+            sink.record(object, severity, reason, message);
         };
     }
 
     /**
  * Wraps a scheduler to time its decisions.
  */
-    public PlacementDecider timing(PlacementDecider decider) {
-        return (fleet, request, now) -> decisions.record(() -> decider.decide(fleet, request, now));
+    public PlacementDecider timed(PlacementDecider decider) {
+        return (fleet, request, now) -> decisionTimer.record(() -> decider.decide(fleet, request, now));
     }
 
     /**
  * Wraps a committer to time its commits. The {@code outcome} label is the lower-case name of the result's class or of the failure's reason.
  */
-    public PlanCommitter timing(PlanCommitter committer) {
+    public PlanCommitter timed(PlanCommitter committer) {
         return commit -> {
             Timer.Sample sample = Timer.start(registry);
             String outcome = "failed";
             try {
-                PlanCommitter.Outcome answer = committer.commit(commit);
-                outcome = answer.getClass().getSimpleName().toLowerCase(Locale.ROOT);
-                return answer;
+                PlanCommitter.Outcome result = committer.commit(commit);
+                outcome = result.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+                return result;
             } catch (StoreException e) {
                 outcome = e.reason().name().toLowerCase(Locale.ROOT);
                 throw e;

@@ -2,7 +2,7 @@ package dev.portolan.daemon.telemetry;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.StoreException;
 
 import io.opentelemetry.api.common.Attributes;
@@ -27,19 +27,19 @@ import java.util.List;
  * @see <a href="https://opentelemetry.io/docs/specs/otlp/">OTLP</a>
  */
 public final class PlacementTraces implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(5);
 
     private final SdkTracerProvider provider;
     private final Tracer tracer;
 
-    private PlacementTraces(SpanExporter exporter, String node) {
+    private PlacementTraces(SpanExporter exporter, String nodeName) {
         this.provider =
                 SdkTracerProvider.builder()
                         .setResource(
                                 Resource.create(
                                         Attributes.builder()
                                                 .put("service.name", "portolan")
-                                                .put("service.instance.id", node)
+                                                .put("service.instance.id", nodeName)
                                                 .build()))
                         .addSpanProcessor(BatchSpanProcessor.builder(exporter).build())
                         .build();
@@ -49,26 +49,26 @@ public final class PlacementTraces implements AutoCloseable {
     /**
  * Starts exporting to a collector.
  * @param collector a URL such as {@code http://HOST:4318/v1/traces}
- * @param node this node's name, reported as {@code service.instance.id}
+ * @param nodeName this node's name, reported as {@code service.instance.id}
  */
-    public static PlacementTraces to(URI collector, String node) {
+    public static PlacementTraces exportingTo(URI collector, String nodeName) {
         return new PlacementTraces(
                 OtlpHttpSpanExporter.builder()
                         .setEndpoint(collector.toString())
-                        .setTimeout(DEADLINE)
+                        .setTimeout(EXPORT_TIMEOUT)
                         .build(),
-                node);
+                nodeName);
     }
 
     /**
  * Wraps a committer to record a span for each commit.
  */
-    public PlanCommitter tracing(PlanCommitter committer) {
+    public PlanCommitter traced(PlanCommitter committer) {
         return commit -> {
             Placement placement = Placement.read(commit.placement());
             Span span =
                     tracer.spanBuilder("place").setAllAttributes(attributes(placement)).startSpan();
-            placement.status().verdicts().forEach(verdict -> add(span, verdict));
+            placement.status().verdicts().forEach(verdict -> addVerdictEvent(span, verdict));
             try {
                 PlanCommitter.Outcome outcome = committer.commit(commit);
                 if (outcome instanceof PlanCommitter.Committed committed) {
@@ -105,14 +105,14 @@ public final class PlacementTraces implements AutoCloseable {
                 .put("portolan.reason", placement.status().reason())
                 .put(
                         "portolan.clusters",
-                        texts(
+                        toArray(
                                 placement.spec().clusters().stream()
                                         .map(share -> share.cluster() + "=" + share.replicas())
                                         .toList()))
                 .build();
     }
 
-    private static void add(Span span, Verdict verdict) {
+    private static void addVerdictEvent(Span span, PlacementVerdict verdict) {
         AttributesBuilder attributes =
                 Attributes.builder()
                         .put("portolan.cluster", verdict.cluster().value())
@@ -130,7 +130,7 @@ public final class PlacementTraces implements AutoCloseable {
         span.addEvent("cluster", attributes.build());
     }
 
-    private static String[] texts(List<String> values) {
+    private static String[] toArray(List<String> values) {
         return values.toArray(String[]::new);
     }
 }

@@ -1,20 +1,20 @@
 package dev.portolan.daemon.command;
 
-import static dev.portolan.daemon.command.ServedCommands.run;
+import static dev.portolan.daemon.command.CliFixture.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.ControlOptions;
-import dev.portolan.control.LocalCluster;
-import dev.portolan.daemon.command.ServedCommands.Run;
+import dev.portolan.control.LocalControlCluster;
+import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
@@ -40,31 +40,31 @@ import java.util.Map;
  */
 @Timeout(120)
 class BackupCommandIT {
-    private static final int OBJECTS = 40;
+    private static final int OBJECT_COUNT = 40;
     private static final String CONTENT = "x".repeat(100_000);
 
-    @TempDir private Path folder;
-    private LocalCluster cluster;
-    private ServedCommands commands;
+    @TempDir private Path directory;
+    private LocalControlCluster cluster;
+    private CliFixture commands;
 
     @BeforeEach
     void start() {
         cluster =
-                LocalCluster.start(
+                LocalControlCluster.start(
                         1,
-                        folder.resolve("nodes"),
+                        directory.resolve("nodes"),
                         InstantSource.system(),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
+                        (message, cause) -> {
+                            throw new AssertionError(message, cause);
                         },
                         options -> options);
         cluster.awaitReady(Duration.ofSeconds(30));
         ControlNode node = cluster.nodes().getFirst();
-        for (int i = 0; i < OBJECTS; i++) {
+        for (int i = 0; i < OBJECT_COUNT; i++) {
             node.store().write(List.of(Write.create(key(i), content())));
         }
         commands =
-                new ServedCommands(folder, node.store(), new FakeControlCluster(), node.backups());
+                new CliFixture(directory, node.store(), new FakeControlCluster(), node.backupSource());
     }
 
     @AfterEach
@@ -74,115 +74,115 @@ class BackupCommandIT {
     }
 
     @Test
-    void makesABackupAndSaysWhatIsInIt() throws IOException {
-        Path file = folder.resolve("monday.backup");
-        Run made = create(file);
-        Run checked = run("backup", "verify", file.toString());
+    void createsAndVerifiesBackup() throws IOException {
+        Path file = directory.resolve("monday.backup");
+        CommandResult created = createBackup(file);
+        CommandResult verified = run("backup", "verify", file.toString());
 
-        assertThat(made.err()).isEmpty();
-        assertThat(made.exit()).isZero();
-        assertThat(made.out())
+        assertThat(created.err()).isEmpty();
+        assertThat(created.exitCode()).isZero();
+        assertThat(created.out())
                 .startsWith(file + ": 40 objects at revision 40, 4.0 MB\n")
                 .contains("  cluster  local\n", "  taken    20", "  log      up to entry ");
-        assertThat(checked.exit()).isZero();
-        assertThat(checked.out())
-                .startsWith(made.out())
+        assertThat(verified.exitCode()).isZero();
+        assertThat(verified.out())
+                .startsWith(created.out())
                 .contains("\n  configmaps  40\n")
                 .endsWith("\nThe backup is intact, and this version can restore it.\n");
-        assertThat(folder.toFile().list())
+        assertThat(directory.toFile().list())
                 .containsExactlyInAnyOrder("kubeconfig", "monday.backup", "nodes");
     }
 
     @Test
-    void describesABackupForPrograms() {
-        Path file = folder.resolve("monday.backup");
-        Run made = create(file, "-o", "json");
-        Run checked = run("backup", "-o", "json", "verify", file.toString());
+    void printsBackupSummaryAsJson() {
+        Path file = directory.resolve("monday.backup");
+        CommandResult created = createBackup(file, "-o", "json");
+        CommandResult verified = run("backup", "-o", "json", "verify", file.toString());
 
-        Document label = Document.parse(made.out());
-        assertThat(label.text("file")).isEqualTo(file.toString());
-        assertThat(label.at("revision").asLong()).isEqualTo(OBJECTS);
-        assertThat(label.at("complete").asBoolean()).isTrue();
-        assertThat(Document.parse(checked.out()).at("objectsByType"))
-                .isEqualTo(Json.tree(Map.of("configmaps", OBJECTS)));
+        Document report = Document.parse(created.out());
+        assertThat(report.text("file")).isEqualTo(file.toString());
+        assertThat(report.at("revision").asLong()).isEqualTo(OBJECT_COUNT);
+        assertThat(report.at("complete").asBoolean()).isTrue();
+        assertThat(Document.parse(verified.out()).at("objectsByType"))
+                .isEqualTo(Json.tree(Map.of("configmaps", OBJECT_COUNT)));
     }
 
     @Test
-    void saysWhatIsWrong() throws IOException {
-        Path file = folder.resolve("monday.backup");
-        create(file);
+    void reportsCorruptBackupExistingFileAndStoppedCluster() throws IOException {
+        Path file = directory.resolve("monday.backup");
+        createBackup(file);
         byte[] bytes = Files.readAllBytes(file);
         bytes[2_500_000] ^= 1;
-        Path damaged = Files.write(folder.resolve("damaged"), bytes);
+        Path damaged = Files.write(directory.resolve("damaged"), bytes);
 
         assertThat(run("backup", "verify", damaged.toString()))
                 .isEqualTo(
-                        new Run(
+                        new CommandResult(
                                 1,
                                 "",
                                 "error: "
                                         + damaged
                                         + " is damaged in chunk 2 of 4, at bytes 2097204 to"
                                         + " 3145791: use another copy of it, or another backup\n"));
-        assertThat(create(file).err()).contains("exists, and is not written over");
+        assertThat(createBackup(file).err()).contains("exists, and is not written over");
         cluster.close();
-        assertThat(create(folder.resolve("late")))
-                .satisfies(run -> assertThat(run.exit()).isEqualTo(1))
-                .satisfies(run -> assertThat(run.err()).startsWith("error: ").hasLineCount(1));
-        assertThat(folder.resolve("late")).doesNotExist();
-        assertThat(folder.resolve("late.unfinished")).doesNotExist();
+        assertThat(createBackup(directory.resolve("late")))
+                .satisfies(commandResult -> assertThat(commandResult.exitCode()).isEqualTo(1))
+                .satisfies(commandResult -> assertThat(commandResult.err()).startsWith("error: ").hasLineCount(1));
+        assertThat(directory.resolve("late")).doesNotExist();
+        assertThat(directory.resolve("late.unfinished")).doesNotExist();
     }
 
     @Test
-    void beginsANewClusterWithABackup() {
-        Path file = folder.resolve("monday.backup");
-        create(file);
-        Path home = folder.resolve("home");
+    void restoresBackupIntoNewCluster() {
+        Path file = directory.resolve("monday.backup");
+        createBackup(file);
+        Path dataDir = directory.resolve("home");
         String[] restore = {
             "backup",
             "restore",
             file.toString(),
             "--data-dir",
-            home.toString(),
+            dataDir.toString(),
             "--set",
             "node.name=node-1"
         };
-        Run restored = run(restore);
+        CommandResult restored = run(restore);
 
         assertThat(restored.err()).isEmpty();
         assertThat(restored.out())
-                .startsWith(home + "/raft: restored 40 objects at revision 1048616\n")
+                .startsWith(dataDir + "/raft: restored 40 objects at revision 1048616\n")
                 .contains("  node    node-1 at 127.0.0.1:7443\n", "portolan daemon --join");
         assertThat(run(restore))
-                .satisfies(again -> assertThat(again.exit()).isEqualTo(1))
+                .satisfies(again -> assertThat(again.exitCode()).isEqualTo(1))
                 .satisfies(again -> assertThat(again.err()).contains("raft is not empty"));
-        try (ControlNode node = startAlone(home.resolve("raft"))) {
-            assertThat(node.store().get(key(7), ReadLevel.LINEARIZABLE))
+        try (ControlNode node = startSingleNode(dataDir.resolve("raft"))) {
+            assertThat(node.store().get(key(7), ReadConsistency.LINEARIZABLE))
                     .hasValueSatisfying(
                             object -> assertThat(object.content()).isEqualTo(content()));
         }
     }
 
     @Test
-    void makesABackupOfWhatAStoppedNodeHasAndStatesTheLoss() throws IOException {
-        Path home = folder.resolve("home");
-        Files.createDirectories(home);
+    void backsUpStoppedNodeAndWarnsOfDataLoss() throws IOException {
+        Path dataDir = directory.resolve("home");
+        Files.createDirectories(dataDir);
         String[] create = {
-            "backup", "create", folder.resolve("last").toString(), "--data-dir", home.toString()
+            "backup", "create", directory.resolve("last").toString(), "--data-dir", dataDir.toString()
         };
         assertThat(run(create).err()).contains("raft has no journal of a control node in it");
         cluster.close();
-        Files.move(folder.resolve("nodes").resolve("node-1"), home.resolve("raft"));
-        Run made = run(create);
+        Files.move(directory.resolve("nodes").resolve("node-1"), dataDir.resolve("raft"));
+        CommandResult created = run(create);
 
-        assertThat(made.err()).isEmpty();
-        assertThat(made.out())
+        assertThat(created.err()).isEmpty();
+        assertThat(created.out())
                 .contains(": 40 objects at revision 40, 4.0 MB\n")
                 .contains("other nodes had after entry ", "may never have been acknowledged");
-        assertThat(run("backup", "verify", folder.resolve("last").toString()).exit()).isZero();
+        assertThat(run("backup", "verify", directory.resolve("last").toString()).exitCode()).isZero();
     }
 
-    private static ControlNode startAlone(Path directory) {
+    private static ControlNode startSingleNode(Path directory) {
         NodeAddress self = new NodeAddress(new NodeName("node-1"), "127.0.0.1", 7443);
         ControlNode node =
                 ControlNode.start(
@@ -196,10 +196,10 @@ class BackupCommandIT {
         return node;
     }
 
-    private Run create(Path file, String... more) {
-        List<String> words = new ArrayList<>(List.of("backup", "create", file.toString()));
-        words.addAll(Arrays.asList(more));
-        return commands.call(words.toArray(String[]::new));
+    private CommandResult createBackup(Path file, String... extraArguments) {
+        List<String> arguments = new ArrayList<>(List.of("backup", "create", file.toString()));
+        arguments.addAll(Arrays.asList(extraArguments));
+        return commands.runAgainstServer(arguments.toArray(String[]::new));
     }
 
     private static ResourceKey key(int number) {

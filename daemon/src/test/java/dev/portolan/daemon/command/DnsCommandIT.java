@@ -3,14 +3,14 @@ package dev.portolan.daemon.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
-import dev.portolan.daemon.resolver.FollowedObjects;
+import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.catalog.KeptCatalog;
+import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.resource.Document;
@@ -54,10 +54,10 @@ import java.util.concurrent.TimeUnit;
 @Timeout(90)
 final class DnsCommandIT {
     private static final Namespace SHOP = new Namespace("shop");
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(15);
 
-    @TempDir private Path folder;
-    private final MemoryStore store = new MemoryStore();
+    @TempDir private Path directory;
+    private final InMemoryStore store = new InMemoryStore();
 
     private void put(ResourceType type, Namespace namespace, String name, String json) {
         store.write(
@@ -68,7 +68,7 @@ final class DnsCommandIT {
                                         .formatted(name, namespace, json))));
     }
 
-    private void shop() {
+    private void createShopObjects() {
         put(
                 ResourceType.MEMBER_CLUSTERS,
                 Namespace.NONE,
@@ -91,10 +91,10 @@ final class DnsCommandIT {
                 Namespace.NONE,
                 "shop",
                 "\"spec\": {\"zone\": \"example.org\", \"namespaces\": [\"shop\"]}");
-        name("shop", "shop.example.org");
+        createGlobalName("shop", "shop.example.org");
     }
 
-    private void name(String name, String hostname) {
+    private void createGlobalName(String name, String hostname) {
         put(
                 ResourceType.GLOBAL_NAMES,
                 SHOP,
@@ -102,14 +102,14 @@ final class DnsCommandIT {
                 "\"spec\": {\"hostname\": \"%s\", \"service\": \"web\"}".formatted(hostname));
     }
 
-    private FollowedObjects followed(Path kubeconfig, int port) {
-        return new FollowedObjects(
+    private RemoteCatalogSource remoteCatalog(Path kubeconfig, int port) {
+        return new RemoteCatalogSource(
                 CompletableFuture.completedFuture(
                         new GrpcCaller(Kubeconfig.find(kubeconfig.toString(), Map.of()), port)),
-                KeptCatalog.in(folder.resolve("state")));
+                CatalogCacheFile.open(directory.resolve("state")));
     }
 
-    private static DnsServer resolver(FollowedObjects objects) throws IOException {
+    private static DnsServer startResolver(RemoteCatalogSource objects) throws IOException {
         return DnsServer.start(
                 DnsOptions.DEFAULT,
                 Corefile.parse("example.org:0 {\n bind 127.0.0.1\n globalname\n}"),
@@ -123,32 +123,32 @@ final class DnsCommandIT {
         InetSocketAddress address = server.addresses().values().iterator().next();
         try {
             SimpleResolver resolver = new SimpleResolver(address);
-            Message answer =
+            Message response =
                     resolver.send(
                             Message.newQuery(
                                     Record.newRecord(Name.fromString(name), type, DClass.IN)));
-            return answer.getSection(Section.ANSWER).stream().map(Record::rdataToString).toList();
+            return response.getSection(Section.ANSWER).stream().map(Record::rdataToString).toList();
         } catch (IOException e) {
             return List.of(e.toString());
         }
     }
 
     @Test
-    void followsAndGoesOnAloneAlsoAfterARestart() throws Exception {
-        shop();
-        ServedCommands control =
-                new ServedCommands(
-                        folder, store, new FakeControlCluster(), target -> target.write(0));
+    void syncsFromControlClusterAndKeepsAnsweringAfterOutageAndRestart() throws Exception {
+        createShopObjects();
+        CliFixture control =
+                new CliFixture(
+                        directory, store, new FakeControlCluster(), target -> target.write(0));
         Path kubeconfig = control.kubeconfig();
-        int port = control.port();
-        try (FollowedObjects objects = followed(kubeconfig, port);
-                DnsServer resolver = resolver(objects)) {
-            await().atMost(SOON)
+        int port = control.grpcPort();
+        try (RemoteCatalogSource objects = remoteCatalog(kubeconfig, port);
+                DnsServer resolver = startResolver(objects)) {
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(answers(resolver, "shop.example.org.", Type.A))
                                     .containsExactly("192.0.2.1"));
-            name("later", "later.example.org");
-            await().atMost(SOON)
+            createGlobalName("later", "later.example.org");
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(answers(resolver, "later.example.org.", Type.A))
                                     .containsExactly("192.0.2.1"));
@@ -161,59 +161,59 @@ final class DnsCommandIT {
             assertThat(resolver.catalog().isStale()).isFalse();
 
             control.close();
-            await().atMost(SOON).until(() -> resolver.catalog().isStale());
+            await().atMost(AWAIT_TIMEOUT).until(() -> resolver.catalog().isStale());
             assertThat(answers(resolver, "later.example.org.", Type.A))
                     .containsExactly("192.0.2.1");
         }
-        try (FollowedObjects objects = followed(kubeconfig, port);
-                DnsServer alone = resolver(objects)) {
-            await().atMost(SOON)
+        try (RemoteCatalogSource objects = remoteCatalog(kubeconfig, port);
+                DnsServer standalone = startResolver(objects)) {
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
-                            assertThat(answers(alone, "later.example.org.", Type.A))
+                            assertThat(answers(standalone, "later.example.org.", Type.A))
                                     .containsExactly("192.0.2.1"));
         }
     }
 
     @Test
-    void saysWhatACorefileWouldServe() throws Exception {
-        Path good = Files.writeString(folder.resolve("good"), ".:53 {\n errors\n cache 30\n}\n");
-        assertThat(ServedCommands.run("dns", "check", good.toString()).out())
+    void checkListsPluginsOrErrorsOfCorefile() throws Exception {
+        Path good = Files.writeString(directory.resolve("good"), ".:53 {\n errors\n cache 30\n}\n");
+        assertThat(CliFixture.run("dns", "check", good.toString()).out())
                 .isEqualTo(".:53: errors cache\n");
 
         Path bad =
                 Files.writeString(
-                        folder.resolve("bad"), ".:53 {\n loadbalance what\n route53\n}\n");
-        ServedCommands.Run run = ServedCommands.run("dns", "check", bad.toString());
-        assertThat(run.exit()).isEqualTo(1);
-        assertThat(run.err()).contains("bad:2 - ", "bad:3 - ");
+                        directory.resolve("bad"), ".:53 {\n loadbalance what\n route53\n}\n");
+        CliFixture.CommandResult result = CliFixture.run("dns", "check", bad.toString());
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("bad:2 - ", "bad:3 - ");
     }
 
     /**
  * The resolver must work as a drop-in replacement for CoreDNS, without any federation.
  */
     @Test
-    void followsNobodyWithoutNamesOfTheFederation() throws Exception {
-        Process alone = run(0, "whoami");
-        try (var out = alone.inputReader()) {
+    void requiresKubeconfigOnlyForFederatedZones() throws Exception {
+        Process standalone = startProcess(0, "whoami");
+        try (var out = standalone.inputReader()) {
             assertThat(out.readLine()).matches("example[.]org[.]:\\d+ on 127[.]0[.]0[.]1");
-            assertThat(alone.isAlive()).isTrue();
+            assertThat(standalone.isAlive()).isTrue();
         } finally {
-            alone.destroyForcibly().waitFor();
+            standalone.destroyForcibly().waitFor();
         }
 
-        Process federated = run(0, "portolan");
+        Process federated = startProcess(0, "portolan");
         assertThat(federated.onExit().get(60, TimeUnit.SECONDS).exitValue()).isEqualTo(1);
         assertThat(new String(federated.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("name one by --kubeconfig or KUBECONFIG");
     }
 
     @Test
-    void aChangedCorefileThatNeedsAFederationIsToldOfWhereThereIsNone() throws Exception {
-        Process process = run(0, "reload 2s 1s\n whoami");
+    void reportsMissingKubeconfigAfterReloadAndKeepsRunning() throws Exception {
+        Process process = startProcess(0, "reload 2s 1s\n whoami");
         try (var out = process.inputReader();
                 var errors = process.errorReader()) {
             assertThat(out.readLine()).startsWith("example.org.");
-            Path corefile = folder.resolve("Corefile");
+            Path corefile = directory.resolve("Corefile");
             Files.writeString(corefile, Files.readString(corefile).replace("whoami", "portolan"));
             assertThat(errors.lines().filter(line -> line.startsWith("error: ")).findFirst())
                     .hasValueSatisfying(
@@ -225,25 +225,25 @@ final class DnsCommandIT {
     }
 
     @Test
-    void saysInOneLineWhichAddressIsTaken() throws Exception {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Process process = run(taken.getLocalPort(), "whoami");
+    void reportsAddressInUseInOneLine() throws Exception {
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Process process = startProcess(occupied.getLocalPort(), "whoami");
 
             assertThat(process.onExit().get(60, TimeUnit.SECONDS).exitValue()).isEqualTo(1);
             assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
                     .isEqualTo(
                             "error: cannot listen on dns://127.0.0.1:%d: TCP: Address already in use\n"
-                                    .formatted(taken.getLocalPort()));
+                                    .formatted(occupied.getLocalPort()));
         }
     }
 
     /**
  * Starts {@code portolan dns} in a child process that has no kubeconfig.
  */
-    private Process run(int port, String plugin) throws IOException {
+    private Process startProcess(int port, String plugin) throws IOException {
         Path corefile =
                 Files.writeString(
-                        folder.resolve("Corefile"),
+                        directory.resolve("Corefile"),
                         "example.org:%d {\n bind 127.0.0.1\n %s\n}\n".formatted(port, plugin));
         var process =
                 new ProcessBuilder(
@@ -254,9 +254,9 @@ final class DnsCommandIT {
                         Portolan.class.getName(),
                         "dns",
                         "--corefile=" + corefile,
-                        "--state=" + folder.resolve("alone.state"));
+                        "--state=" + directory.resolve("alone.state"));
         process.environment().remove("KUBECONFIG");
-        process.environment().put("HOME", folder.toString());
+        process.environment().put("HOME", directory.toString());
         return process.start();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
@@ -22,18 +22,18 @@ class ExplainReportTest {
     private static final ClusterName TYO = new ClusterName("gcp-tokyo");
 
     @Test
-    void namesEveryClusterWithItsScoresOrItsRefusal() {
-        Verdict chosen =
-                new Verdict(
+    void listsEachClusterWithScoresOrRejectionReason() {
+        PlacementVerdict chosen =
+                new PlacementVerdict(
                         FRA,
                         2,
                         40,
                         87.25,
-                        List.of(new Verdict.Score("latency", 91, 2, "11.3 ms to the clients")),
+                        List.of(new PlacementVerdict.Score("latency", 91, 2, "11.3 ms to the clients")),
                         "",
                         "");
-        Verdict refused =
-                new Verdict(TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
+        PlacementVerdict refused =
+                new PlacementVerdict(TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
 
         assertThat(
                         ExplainReport.of(
@@ -54,15 +54,15 @@ class ExplainReportTest {
     }
 
     @Test
-    void showsTheFiguresOfNowWhereTheyLeadToTheSameClusters() {
-        Placement then = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
-        Preview now =
-                new Preview(
+    void showsOnlyCurrentScoresIfDecisionIsUnchanged() {
+        Placement original = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
+        DecisionDetails current =
+                new DecisionDetails(
                         new Revision(40),
                         List.of(new ClusterReplicas(FRA, 2)),
                         List.of(verdict(FRA, "17.1 ms to redis")));
 
-        assertThat(ExplainReport.of(then, Optional.empty(), Optional.of(now)))
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
                 .contains(
                         """
                           decided  at revision 17
@@ -75,15 +75,15 @@ class ExplainReportTest {
     }
 
     @Test
-    void showsBothFiguresWhereThoseOfNowLeadElsewhere() {
-        Placement then = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
-        Preview now =
-                new Preview(
+    void showsOriginalAndCurrentScoresIfDecisionWouldChange() {
+        Placement original = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
+        DecisionDetails current =
+                new DecisionDetails(
                         new Revision(40),
                         List.of(new ClusterReplicas(TYO, 2)),
                         List.of(verdict(TYO, "0.0 ms to redis, which has moved")));
 
-        assertThat(ExplainReport.of(then, Optional.empty(), Optional.of(now)))
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
                 .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
                 .contains(
                         "now      gcp-tokyo=2 would be chosen at revision 40; the workload is rescheduled")
@@ -95,13 +95,13 @@ class ExplainReportTest {
     }
 
     @Test
-    void tellsEarlierDecisionsWithTheirReasons() {
-        Placement.Decision now =
+    void listsEarlierDecisionsWithReasons() {
+        Placement.Decision current =
                 new Placement.Decision(
                         Instant.parse("2026-01-01T00:00:10Z"),
                         List.of(new ClusterReplicas(FRA, 2)),
                         "gcp-tokyo was lost");
-        Placement.Decision before =
+        Placement.Decision previous =
                 new Placement.Decision(
                         Instant.parse("2026-01-01T00:00:00Z"),
                         List.of(new ClusterReplicas(TYO, 2)),
@@ -109,7 +109,7 @@ class ExplainReportTest {
 
         assertThat(
                         ExplainReport.of(
-                                placement(List.of(), List.of(now, before)),
+                                placement(List.of(), List.of(current, previous)),
                                 Optional.empty(),
                                 Optional.empty()))
                 .contains(
@@ -117,18 +117,18 @@ class ExplainReportTest {
                                 + "    2026-01-01T00:00:00Z  gcp-tokyo=2  first placement\n");
     }
 
-    private static Verdict verdict(ClusterName cluster, String detail) {
-        return new Verdict(
+    private static PlacementVerdict verdict(ClusterName cluster, String detail) {
+        return new PlacementVerdict(
                 cluster,
                 2,
                 40,
                 87.25,
-                List.of(new Verdict.Score("latency", 91, 2, detail)),
+                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)),
                 "",
                 "");
     }
 
-    private static Placement placement(List<Verdict> verdicts, List<Placement.Decision> history) {
+    private static Placement placement(List<PlacementVerdict> verdicts, List<Placement.Decision> history) {
         return new Placement(
                 Namespace.of("boutique"),
                 "cart-deployment",

@@ -20,29 +20,29 @@ import java.util.stream.Stream;
  */
 class HelpTest {
     static Stream<List<String>> commands() {
-        List<List<String>> found = new ArrayList<>();
-        collect(Portolan.commandLine(), List.of(), found);
-        return found.stream();
+        List<List<String>> paths = new ArrayList<>();
+        collect(Portolan.commandLine(), List.of(), paths);
+        return paths.stream();
     }
 
-    private static void collect(CommandLine command, List<String> path, List<List<String>> found) {
-        found.add(path);
+    private static void collect(CommandLine command, List<String> path, List<List<String>> paths) {
+        paths.add(path);
         command.getSubcommands()
                 .forEach((name, subcommand) -> {
-                    List<String> longer = new ArrayList<>(path);
-                    longer.add(name);
-                    collect(subcommand, List.copyOf(longer), found);
+                    List<String> subcommandPath = new ArrayList<>(path);
+                    subcommandPath.add(name);
+                    collect(subcommand, List.copyOf(subcommandPath), paths);
                 });
     }
 
     @ParameterizedTest
     @MethodSource("commands")
-    void saysHowItIsUsed(List<String> command) {
+    void printsUsage(List<String> command) {
         StringWriter out = new StringWriter();
         List<String> arguments = new ArrayList<>(command);
         arguments.add("--help");
-        CommandLine line = Portolan.commandLine().setOut(new PrintWriter(out));
-        assertThat(line.execute(arguments.toArray(String[]::new))).isZero();
+        CommandLine commandLine = Portolan.commandLine().setOut(new PrintWriter(out));
+        assertThat(commandLine.execute(arguments.toArray(String[]::new))).isZero();
         assertThat(out.toString())
                 .contains(
                         "Usage: "

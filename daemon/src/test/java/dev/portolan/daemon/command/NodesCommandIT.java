@@ -2,8 +2,8 @@ package dev.portolan.daemon.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.MemoryStore;
-import dev.portolan.daemon.command.ServedCommands.Run;
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.model.control.ControlCluster.Refused.Reason;
 import dev.portolan.model.fixture.FakeControlCluster;
 
@@ -21,11 +21,11 @@ class NodesCommandIT {
     private final FakeControlCluster cluster = new FakeControlCluster();
     @TempDir private Path home;
 
-    private ServedCommands commands;
+    private CliFixture commands;
 
     @BeforeEach
-    void serve() {
-        commands = new ServedCommands(home, new MemoryStore(), cluster, target -> target.write(0));
+    void startServer() {
+        commands = new CliFixture(home, new InMemoryStore(), cluster, target -> target.write(0));
     }
 
     @AfterEach
@@ -34,8 +34,8 @@ class NodesCommandIT {
     }
 
     @Test
-    void listsTheNodesForPeople() {
-        assertThat(commands.call("nodes").out())
+    void listsNodesAsTable() {
+        assertThat(commands.runAgainstServer("nodes").out())
                 .isEqualTo(
                         """
                           NODE  ADDRESS        ROLE     BEHIND  LAST CONTACT
@@ -48,17 +48,17 @@ class NodesCommandIT {
     }
 
     @Test
-    void saysWhenNoLeaderIsReached() {
+    void warnsIfLeaderIsUnreachable() {
         cluster.loseLeader();
 
-        assertThat(commands.call("nodes").out())
+        assertThat(commands.runAgainstServer("nodes").out())
                 .contains("  a     10.0.0.1:7443  voter    ?       ?\n")
                 .contains("Node b cannot reach a leader");
     }
 
     @Test
-    void listsTheNodesForPrograms() {
-        assertThat(commands.call("nodes", "-o", "json").out())
+    void listsNodesAsJson() {
+        assertThat(commands.runAgainstServer("nodes", "-o", "json").out())
                 .startsWith("{")
                 .contains(
                         """
@@ -73,15 +73,15 @@ class NodesCommandIT {
     }
 
     @Test
-    void changesTheNodes() {
-        assertThat(commands.call("nodes", "add", "d=10.0.0.4:7443").out()).startsWith("added node d");
-        assertThat(commands.call("nodes", "add", "e=[fd00::5]:7443").exit()).isZero();
-        assertThat(commands.call("nodes", "remove", "b").out()).startsWith("removed node b");
-        assertThat(commands.call("nodes", "remove", "b", "--force").exit()).isZero();
-        assertThat(commands.call("nodes", "transfer").out()).isEqualTo("b is the leader\n");
-        assertThat(commands.call("nodes", "transfer", "a").out()).isEqualTo("a is the leader\n");
+    void addsAndRemovesNodesAndTransfersLeadership() {
+        assertThat(commands.runAgainstServer("nodes", "add", "d=10.0.0.4:7443").out()).startsWith("added node d");
+        assertThat(commands.runAgainstServer("nodes", "add", "e=[fd00::5]:7443").exitCode()).isZero();
+        assertThat(commands.runAgainstServer("nodes", "remove", "b").out()).startsWith("removed node b");
+        assertThat(commands.runAgainstServer("nodes", "remove", "b", "--force").exitCode()).isZero();
+        assertThat(commands.runAgainstServer("nodes", "transfer").out()).isEqualTo("b is the leader\n");
+        assertThat(commands.runAgainstServer("nodes", "transfer", "a").out()).isEqualTo("a is the leader\n");
 
-        assertThat(cluster.asked())
+        assertThat(cluster.requests())
                 .containsExactly(
                         "add d at 10.0.0.4:7443",
                         "add e at [fd00::5]:7443",
@@ -92,14 +92,14 @@ class NodesCommandIT {
     }
 
     @Test
-    void saysWhyNot() {
+    void reportsRejectedChangesAndMalformedAddresses() {
         cluster.refuse(Reason.UNSAFE, "a is the only node that votes");
 
-        assertThat(commands.call("nodes", "remove", "a"))
-                .isEqualTo(new Run(1, "", "error: a is the only node that votes\n"));
-        assertThat(commands.call("nodes", "add", "10.0.0.4:7443").err())
+        assertThat(commands.runAgainstServer("nodes", "remove", "a"))
+                .isEqualTo(new CommandResult(1, "", "error: a is the only node that votes\n"));
+        assertThat(commands.runAgainstServer("nodes", "add", "10.0.0.4:7443").err())
                 .contains("is not NAME=HOST:PORT");
-        assertThat(commands.call("nodes", "add", "d=10.0.0.4").err())
+        assertThat(commands.runAgainstServer("nodes", "add", "d=10.0.0.4").err())
                 .contains("is not an address with a port");
     }
 }

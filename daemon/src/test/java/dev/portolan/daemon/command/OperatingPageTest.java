@@ -33,14 +33,14 @@ class OperatingPageTest {
         "backup.md, backup verify /backup/monday.portolan",
         "placing.md, what-if lose aws-frankfurt"
     })
-    void everyCommandExists(String page, String one) throws IOException {
+    void everyDocumentedCommandParses(String page, String expectedCommand) throws IOException {
         List<String> commands =
-                COMMAND.matcher(page(page))
+                COMMAND.matcher(readPage(page))
                         .results()
-                        .map(found -> found.group(1) == null ? found.group(2) : found.group(1))
+                        .map(match -> match.group(1) == null ? match.group(2) : match.group(1))
                         .toList();
 
-        assertThat(commands).contains(one);
+        assertThat(commands).contains(expectedCommand);
         for (String command : commands) {
             assertThatCode(() -> Portolan.commandLine().parseArgs(command.strip().split("\\s+")))
                     .as("portolan %s", command)
@@ -49,11 +49,11 @@ class OperatingPageTest {
     }
 
     @Test
-    void allSettingsAreValid() throws IOException {
+    void allDocumentedSettingsAreValid() throws IOException {
         List<String> settings =
-                SETTINGS.matcher(page("operating.md") + page("security.md"))
+                SETTINGS.matcher(readPage("operating.md") + readPage("security.md"))
                         .results()
-                        .map(found -> found.group(1).stripIndent())
+                        .map(match -> match.group(1).stripIndent())
                         .toList();
 
         assertThat(settings).isNotEmpty();
@@ -63,7 +63,7 @@ class OperatingPageTest {
         }
     }
 
-    private static String page(String name) throws IOException {
+    private static String readPage(String name) throws IOException {
         return Files.readString(Path.of("..", "docs", name));
     }
 }

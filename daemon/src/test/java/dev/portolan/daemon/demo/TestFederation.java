@@ -3,7 +3,7 @@ package dev.portolan.daemon.demo;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
@@ -16,7 +16,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.mover.SharedKey;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
 
@@ -42,14 +42,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An in-process federation for integration tests: control nodes, and simulated member clusters with their agents. It is built like {@link Demo}, but on ephemeral ports and without the sample shop. The caller must close it.
+ * An in-process federation for integration tests: control nodes, and simulated member clusters with their agents. It is built like {@link DemoFederation}, but on ephemeral ports and without the sample shop. The caller must close it.
  */
 public final class TestFederation implements AutoCloseable {
-    private static final Duration JOINED = Duration.ofSeconds(60);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final Namespace SYSTEM = Namespace.SYSTEM;
 
-    private final Lifecycle lifecycle = new Lifecycle();
+    private final ComponentLifecycle lifecycle = new ComponentLifecycle();
     private final InstantSource clock = InstantSource.system();
     private final SecureRandom random = new SecureRandom();
     private final DemoFiles files;
@@ -60,10 +60,10 @@ public final class TestFederation implements AutoCloseable {
     /**
  * Starts the federation, and waits until every member is Ready and has measured the latency to all others.
  */
-    public static TestFederation start(FleetPlan plan, int controlNodes) throws Exception {
+    public static TestFederation start(SimulatedFleetSpec plan, int controlNodes) throws Exception {
         TestFederation federation = new TestFederation(plan, controlNodes);
         try {
-            federation.join();
+            federation.joinMembers();
             return federation;
         } catch (RuntimeException e) {
             federation.close();
@@ -71,7 +71,7 @@ public final class TestFederation implements AutoCloseable {
         }
     }
 
-    private TestFederation(FleetPlan plan, int controlNodes) throws Exception {
+    private TestFederation(SimulatedFleetSpec plan, int controlNodes) throws Exception {
         try {
             files = lifecycle.add("files", DemoFiles.create());
             Vertx vertx = Vertx.vertx();
@@ -81,10 +81,10 @@ public final class TestFederation implements AutoCloseable {
                             "fleet",
                             SimulatedFleet.start(plan, files.members(), vertx, clock, random));
             String token = "token-of-the-test";
-            List<String> names = List.of(plan.controlAddress());
-            ClusterName nearby = plan.members().getFirst().name();
+            List<String> serverNames = List.of(plan.controlAddress());
+            ClusterName nearestMember = plan.members().getFirst().name();
             nodes =
-                    new DemoNodes(files, vertx, token, names, nearby, false, clock, random)
+                    new DemoNodes(files, vertx, token, serverNames, nearestMember, false, clock, random)
                             .start(controlNodes, lifecycle);
             for (PortolanNode node : nodes) {
                 clients.add(lifecycle.add("client", client(node, token)));
@@ -97,7 +97,7 @@ public final class TestFederation implements AutoCloseable {
         }
     }
 
-    private void installAgents(FleetPlan plan, String token) {
+    private void installAgents(SimulatedFleetSpec plan, String token) {
         PortolanNode first = nodes.getFirst();
         InetSocketAddress control =
                 fleet.exposeControl(
@@ -105,61 +105,61 @@ public final class TestFederation implements AutoCloseable {
                         new InetSocketAddress(
                                 InetAddress.getLoopbackAddress(), first.api().port()));
         var access =
-                new VolumeProgram.ControlAccess(
+                new VolumeAgentProgram.ControlAccess(
                         URI.create("https://" + plan.controlAddress() + ":" + control.getPort()),
                         first.authority().certificatePem(),
                         token);
         byte[] secret = new byte[32];
         random.nextBytes(secret);
-        VolumeAgentOptions pace = VolumeAgentOptions.DEMO.withKey(new SharedKey(secret));
+        VolumeAgentOptions agentOptions = VolumeAgentOptions.DEMO.withKey(new SharedKey(secret));
         for (SimulatedCluster member : fleet.members()) {
-            Path data = files.agents().resolve(member.name().value());
-            member.install(new AgentProgram(clock));
-            member.install(new VolumeProgram(access, data, pace, clock));
+            Path dataDirectory = files.agents().resolve(member.name().value());
+            member.install(new MemberAgentProgram(clock));
+            member.install(new VolumeAgentProgram(access, dataDirectory, agentOptions, clock));
         }
     }
 
-    private void join() {
+    private void joinMembers() {
         for (SimulatedCluster member : fleet.members()) {
-            apply(Namespace.NONE, List.of(MemberSecrets.of(member), manifest(member)));
+            apply(Namespace.NONE, List.of(MemberSecrets.of(member), memberManifest(member)));
         }
-        int others = fleet.members().size() - 1;
-        await().atMost(JOINED)
+        int peerCount = fleet.members().size() - 1;
+        await().atMost(JOIN_TIMEOUT)
                 .until(() ->
                         members().stream()
                                         .filter(MemberCluster::isReady)
-                                        .filter(m -> m.status().latency().size() == others)
+                                        .filter(joined -> joined.status().latency().size() == peerCount)
                                         .count()
-                                == others + 1);
+                                == peerCount + 1);
     }
 
     /**
  * Returns the MemberCluster manifest. It maps the storage class {@code fast} to the provider's best class.
  */
-    private static Document manifest(SimulatedCluster member) {
+    private static Document memberManifest(SimulatedCluster member) {
         var root = Json.mapper().createObjectNode();
         root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", MemberCluster.KIND);
         root.putObject("metadata").put("name", member.name().value());
         var spec = root.putObject("spec");
         spec.put("endpoint", member.apiUrl())
-                .put("provider", member.location().provider())
-                .put("region", member.location().region());
+                .put("provider", member.cloudRegion().provider())
+                .put("region", member.cloudRegion().region());
         spec.putObject("credentialsRef")
                 .put("namespace", SYSTEM.name())
                 .put("name", "member-" + member.name());
-        spec.putObject("storageClasses").put("fast", fastClass(member));
+        spec.putObject("storageClasses").put("fast", fastStorageClass(member));
         spec.putObject("gateway")
                 .put("address", member.gateway().address())
                 .put("port", member.gateway().port());
         spec.putArray("networks").add(member.addressRange());
-        return Document.owning(root);
+        return Document.wrap(root);
     }
 
     /**
  * Returns the member's storage class that the federation's class {@code fast} maps to.
  */
-    public static String fastClass(SimulatedCluster member) {
-        return member.plan().storageClasses().getLast().name();
+    public static String fastStorageClass(SimulatedCluster member) {
+        return member.spec().storageClasses().getLast().name();
     }
 
     public SimulatedFleet fleet() {
@@ -211,39 +211,39 @@ public final class TestFederation implements AutoCloseable {
         KubectlApply kubectl = new KubectlApply(client);
         List<String> warnings = new ArrayList<>();
         for (Document manifest : manifests) {
-            warnings.addAll(kubectl.apply(in(namespace, manifest)));
+            warnings.addAll(kubectl.apply(withNamespace(namespace, manifest)));
         }
         return warnings;
     }
 
-    private static Document in(Namespace namespace, Document manifest) {
-        boolean keeps = namespace.isNone() || manifest.kind().matches("StorageClass|Cluster.*");
-        return keeps
+    private static Document withNamespace(Namespace namespace, Document manifest) {
+        boolean unchanged = namespace.isNone() || manifest.kind().matches("StorageClass|Cluster.*");
+        return unchanged
                 ? manifest
                 : manifest.edit(
                         root -> root.withObject("/metadata").put("namespace", namespace.name()));
     }
 
     public List<MemberCluster> members() {
-        return client().list(own(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
+        return client().list(portolanPath(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
                 .map(MemberCluster::read)
                 .toList();
     }
 
     public Optional<Placement> placement(Namespace namespace, String name) {
-        return client().find(own(ResourceType.PLACEMENTS, namespace, name)).map(Placement::read);
+        return client().find(portolanPath(ResourceType.PLACEMENTS, namespace, name)).map(Placement::read);
     }
 
     /**
  * Returns true if all desired replicas are placed and ready.
  */
     public static boolean isReady(Placement placement) {
-        int wanted = placement.spec().clusters().stream().mapToInt(share -> share.replicas()).sum();
+        int assigned = placement.spec().clusters().stream().mapToInt(share -> share.replicas()).sum();
         int ready =
                 placement.status().clusters().stream()
                         .mapToInt(Placement.ClusterStatus::ready)
                         .sum();
-        return wanted > 0 && placement.status().unplaced() == 0 && ready == wanted;
+        return assigned > 0 && placement.status().unplaced() == 0 && ready == assigned;
     }
 
     /**
@@ -261,7 +261,7 @@ public final class TestFederation implements AutoCloseable {
     /**
  * Returns the API path of an object in Portolan's API group.
  */
-    public static String own(ResourceType type, Namespace namespace, String name) {
+    public static String portolanPath(ResourceType type, Namespace namespace, String name) {
         return ControlClient.path(type, "v1alpha1", namespace, name);
     }
 
@@ -281,13 +281,13 @@ public final class TestFederation implements AutoCloseable {
         InetSocketAddress server = node.dns().addresses().values().iterator().next();
         try {
             SimpleResolver resolver = new SimpleResolver(server);
-            resolver.setTimeout(ANSWER);
+            resolver.setTimeout(QUERY_TIMEOUT);
             resolver.setLocalAddress(InetAddress.getByName(source));
             Record question =
                     Record.newRecord(
                             Name.fromString(name, Name.root), type, org.xbill.DNS.DClass.IN);
-            Message answer = resolver.send(Message.newQuery(question));
-            return answer.getSection(Section.ANSWER);
+            Message response = resolver.send(Message.newQuery(question));
+            return response.getSection(Section.ANSWER);
         } catch (IOException e) {
             throw new AssertionError(name + " from " + source + ": no answer from " + server, e);
         }

@@ -9,7 +9,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  */
 @Timeout(200)
 class BadInputIT {
-    private static final int NETWORK = 33;
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final int NETWORK_OCTET = 33;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final String DEPLOYMENT =
             """
             apiVersion: apps/v1
@@ -51,15 +51,15 @@ class BadInputIT {
 
     @TempDir private static Path home;
     private static TestFederation federation;
-    private static Kubectl kubectl;
+    private static IsolatedKubectl kubectl;
 
     @BeforeAll
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
-        federation = TestFederation.start(FleetPlan.demo().first(1).onFreePorts(NETWORK), 1);
-        kubectl = new Kubectl(binary, federation.kubeconfig(), home);
+        federation = TestFederation.start(SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 1);
+        kubectl = new IsolatedKubectl(binary, federation.kubeconfig(), home);
         assertThat(kubectl.apply("web.yaml", DEPLOYMENT))
-                .isEqualTo(new Kubectl.Run(0, "deployment.apps/web created\n", ""));
+                .isEqualTo(new IsolatedKubectl.Result(0, "deployment.apps/web created\n", ""));
     }
 
     @AfterAll
@@ -70,8 +70,8 @@ class BadInputIT {
     }
 
     @Test
-    void refusesANewObjectWithAFieldThatItsKindDoesNotHave() throws Exception {
-        refused(
+    void rejectsCreateWithUnknownField() throws Exception {
+        assertRejected(
                 DEPLOYMENT
                         .replace("name: web", "name: other")
                         .replace("replicas: 2", "replicaz: 3"),
@@ -82,21 +82,21 @@ class BadInputIT {
     }
 
     @Test
-    void refusesAChangeWithAFieldThatTheKindDoesNotHave() throws Exception {
-        List<String> before = specs();
-        Kubectl.Run run =
+    void rejectsUpdateWithUnknownField() throws Exception {
+        List<String> before = storedSpecs();
+        IsolatedKubectl.Result result =
                 kubectl.apply("refused.yaml", DEPLOYMENT.replace("replicas: 2", "replicaz: 3"));
-        assertThat(run.exit()).isEqualTo(1);
+        assertThat(result.exitCode()).isEqualTo(1);
         // kubectl prints the patch before the server's message.
-        assertThat(run.err())
+        assertThat(result.err())
                 .startsWith("Error from server (BadRequest): error when applying patch:")
                 .endsWith(": strict decoding error: unknown field \"spec.replicaz\"\n");
-        assertThat(specs()).isEqualTo(before);
+        assertThat(storedSpecs()).isEqualTo(before);
     }
 
     @Test
-    void refusesAQuantityThatIsNone() throws Exception {
-        refused(
+    void rejectsInvalidQuantity() throws Exception {
+        assertRejected(
                 DEPLOYMENT.replace("cpu: 100m", "cpu: a lot"),
                 """
                 The Deployment "web" is invalid: \
@@ -106,8 +106,8 @@ class BadInputIT {
     }
 
     @Test
-    void refusesAPolicyWithoutSelectors() throws Exception {
-        refused(
+    void rejectsPolicyWithoutSelectors() throws Exception {
+        assertRejected(
                 policy("empty", "resourceSelectors: []"),
                 """
                 The PlacementPolicy "empty" is invalid: spec: Invalid value: a policy needs at \
@@ -116,8 +116,8 @@ class BadInputIT {
     }
 
     @Test
-    void takesNothingFromAFileThatIsNotYaml() throws Exception {
-        refused(
+    void appliesNothingFromMalformedYaml() throws Exception {
+        assertRejected(
                 DEPLOYMENT + "  : }",
                 """
                 error: error parsing FILE: error converting YAML to JSON: yaml: line 13: did not \
@@ -135,7 +135,7 @@ class BadInputIT {
                                         "resourceSelectors: [{apiVersion: apps/v1, kind:"
                                                 + " Deployment, name: wbe}]")))
                 .isEqualTo(
-                        new Kubectl.Run(
+                        new IsolatedKubectl.Result(
                                 0,
                                 "placementpolicy.portolan.dev/selects-nothing created\n",
                                 "Warning: PlacementPolicy default/selects-nothing selects nothing"
@@ -159,12 +159,12 @@ class BadInputIT {
                                   clusterAffinity: {clusterNames: [atlantis]}
                                 """))
                 .isEqualTo(
-                        new Kubectl.Run(
+                        new IsolatedKubectl.Result(
                                 0,
                                 "clusterplacementpolicy.portolan.dev/atlantis created\n",
                                 "Warning: ClusterPlacementPolicy atlantis names cluster"
                                         + " \"atlantis\", which has not joined the federation\n"));
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(federation.placement(Namespace.of("default"), "raft-deployment"))
                                 .get()
@@ -175,7 +175,7 @@ class BadInputIT {
     }
 
     @Test
-    void saysOnTheMemberWhyItsCredentialsCannotBeUsed() throws Exception {
+    void reportsInvalidCredentialsInMemberStatus() throws Exception {
         assertThat(
                         kubectl.apply(
                                         "lisbon.yaml",
@@ -192,21 +192,21 @@ class BadInputIT {
                                           endpoint: https://127.0.0.1:1
                                           credentialsRef: {namespace: portolan-system, name: member-lisbon}
                                         """)
-                                .exit())
+                                .exitCode())
                 .isZero();
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(ready(new ClusterName("lisbon")))
+                        assertThat(readyCondition(new ClusterName("lisbon")))
                                 .get()
                                 .returns(false, Condition::isTrue)
                                 .extracting(Condition::message)
                                 .asString()
                                 .startsWith("Secret portolan-system/member-lisbon, key ca.crt: "));
-        assertThat(ready(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
+        assertThat(readyCondition(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
     }
 
     @Test
-    void saysOnTheMemberWhyItsKubeconfigCannotBeUsed() throws Exception {
+    void reportsInvalidKubeconfigInMemberStatus() throws Exception {
         assertThat(
                         kubectl.apply(
                                         "porto.yaml",
@@ -227,30 +227,30 @@ class BadInputIT {
                                         spec:
                                           credentialsRef: {namespace: portolan-system, name: member-porto}
                                         """)
-                                .exit())
+                                .exitCode())
                 .isZero();
-        String complaint =
+        String expectedError =
                 "Secret portolan-system/member-porto, key kubeconfig, line 4, column 1 is not"
                         + " YAML: expected ',' or ']', but got <scalar>";
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(ready(new ClusterName("porto")))
+                        assertThat(readyCondition(new ClusterName("porto")))
                                 .get()
                                 .returns(false, Condition::isTrue)
                                 .returns("KubeconfigInvalid", Condition::reason)
-                                .returns(complaint, Condition::message));
-        await().atMost(SOON)
+                                .returns(expectedError, Condition::message));
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(kubectl.run("describe", "membercluster", "porto").out())
                                 .containsPattern(
                                         "Warning +KubeconfigInvalid .*"
-                                                + Pattern.quote(complaint)));
-        assertThat(ready(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
+                                                + Pattern.quote(expectedError)));
+        assertThat(readyCondition(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
     }
 
     @Test
-    void refusesAMemberWithoutAWayToReachIt() throws Exception {
-        refused(
+    void rejectsMemberWithoutEndpointOrCredentials() throws Exception {
+        assertRejected(
                 """
                 apiVersion: portolan.dev/v1alpha1
                 kind: MemberCluster
@@ -266,18 +266,18 @@ class BadInputIT {
 
     /**
  * Asserts that applying the manifest fails with this error and changes no Deployment or policy.
- * @param complaint the expected error, with FILE in place of the manifest's path
+ * @param expectedError the expected error, with FILE in place of the manifest's path
  */
-    private static void refused(String manifest, String complaint)
+    private static void assertRejected(String manifest, String expectedError)
             throws IOException, InterruptedException {
-        List<String> before = specs();
-        Kubectl.Run run = kubectl.apply("refused.yaml", manifest);
+        List<String> before = storedSpecs();
+        IsolatedKubectl.Result result = kubectl.apply("refused.yaml", manifest);
         String file = home.resolve("refused.yaml").toString();
-        assertThat(run).isEqualTo(new Kubectl.Run(1, "", complaint.replace("FILE", file)));
-        assertThat(specs()).isEqualTo(before);
+        assertThat(result).isEqualTo(new IsolatedKubectl.Result(1, "", expectedError.replace("FILE", file)));
+        assertThat(storedSpecs()).isEqualTo(before);
     }
 
-    private static List<String> specs() {
+    private static List<String> storedSpecs() {
         return Stream.of(
                         "/apis/apps/v1/namespaces/default/deployments",
                         "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies")
@@ -294,9 +294,9 @@ class BadInputIT {
                 + "\n";
     }
 
-    private static Optional<Condition> ready(ClusterName member) {
+    private static Optional<Condition> readyCondition(ClusterName member) {
         return federation.members().stream()
-                .filter(found -> found.name().equals(member))
+                .filter(candidate -> candidate.name().equals(member))
                 .map(MemberCluster::status)
                 .flatMap(status -> status.conditions().stream())
                 .filter(condition -> condition.type().equals("Ready"))

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.federation;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,15 +9,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.members.connect.MemberAccess;
-import dev.portolan.members.connect.MemberClients;
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.net.PemException;
 import dev.portolan.model.resource.Document;
@@ -54,34 +54,34 @@ import java.util.function.Function;
 @Timeout(120)
 class CliKubeconfigIT {
     private static final String REFUSED = "refused";
-    private static final String REVIEWS = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
+    private static final String REVIEWS_PATH = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
     static final String REVIEW =
             "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"SelfSubjectReview\"}";
-    private static final Lifecycle LIFECYCLE = new Lifecycle();
+    private static final ComponentLifecycle LIFECYCLE = new ComponentLifecycle();
 
     @TempDir private static Path home;
-    private static Path folder;
-    private static TestIssuer issuer;
+    private static Path directory;
+    private static FakeOidcIssuer issuer;
     private static PortolanNode node;
     private static Map<String, String> variables;
 
     @BeforeAll
     static void start() throws Exception {
         Vertx vertx = LIFECYCLE.addVertx();
-        issuer = new TestIssuer(vertx, home.resolve("issuer"));
-        folder = home.resolve("node");
-        IssuedCertificate named =
-                CertificateAuthority.in(
-                                folder.resolve("corporate"), "corporate", InstantSource.system())
+        issuer = new FakeOidcIssuer(vertx, home.resolve("issuer"));
+        directory = home.resolve("node");
+        IssuedCertificate wildcardCertificate =
+                CertificateAuthority.loadOrCreate(
+                                directory.resolve("corporate"), "corporate", InstantSource.system())
                         .issueServer(List.of("*.example.org"));
-        Path both =
+        Path certificateAndKey =
                 Files.writeString(
-                        folder.resolve("named.pem"),
-                        named.certificatePem() + named.privateKeyPem());
-        String tls = "  tls: {certificate: '%1$s', key: '%1$s'}".formatted(both);
+                        directory.resolve("named.pem"),
+                        wildcardCertificate.certificatePem() + wildcardCertificate.privateKeyPem());
+        String tls = "  tls: {certificate: '%1$s', key: '%1$s'}".formatted(certificateAndKey);
         node =
                 ConfiguredNode.startWithOidc(
-                                folder, issuer, "usernamePrefix: 'o:'", tls, vertx, LIFECYCLE)
+                                directory, issuer, "usernamePrefix: 'o:'", tls, vertx, LIFECYCLE)
                         .node();
         writeCredentials();
         variables =
@@ -108,7 +108,7 @@ class CliKubeconfigIT {
     }
 
     private static void writeCredentials() throws Exception {
-        Files.writeString(folder.resolve("token"), issuer.token("'email': 'file'") + "\n");
+        Files.writeString(directory.resolve("token"), issuer.token("'email': 'file'") + "\n");
         openssl("genrsa -traditional -out pkcs1.key 2048");
         openssl("ecparam -name prime256v1 -genkey -out sec1.key");
         openssl("pkcs8 -topk8 -nocrypt -in sec1.key -out pkcs8.key");
@@ -129,12 +129,12 @@ class CliKubeconfigIT {
                 "cert.json",
                 Map.of(
                         "clientCertificateData",
-                        Files.readString(folder.resolve("sec1.crt")),
+                        Files.readString(directory.resolve("sec1.crt")),
                         "clientKeyData",
-                        Files.readString(folder.resolve("sec1.key"))));
+                        Files.readString(directory.resolve("sec1.key"))));
         Path plugin =
                 Files.writeString(
-                        folder.resolve("plugin"),
+                        directory.resolve("plugin"),
                         """
                         #!/bin/sh
                         echo "a note on stderr is no credential" >&2
@@ -146,7 +146,7 @@ class CliKubeconfigIT {
     private static void writeExecCredential(String file, Map<String, String> status)
             throws IOException {
         Files.writeString(
-                folder.resolve(file),
+                directory.resolve(file),
                 Json.tree(
                                 Map.of(
                                         "apiVersion",
@@ -161,7 +161,7 @@ class CliKubeconfigIT {
     private static void openssl(String arguments) throws Exception {
         var command =
                 new ProcessBuilder(ExternalPrograms.require("openssl").toString())
-                        .directory(folder.toFile())
+                        .directory(directory.toFile())
                         .redirectErrorStream(true);
         command.command().addAll(List.of(arguments.split(" ")));
         Process process = command.start();
@@ -204,11 +204,11 @@ class CliKubeconfigIT {
                     o:ann       | server: 'https://api.example.org:$PORT', proxy-url: 'http://$PROXY', certificate-authority: corporate/ca.crt | token: $ANN
                     """)
     void authenticatesAsKubectlDoes(String expected, String cluster, String user) throws Exception {
-        assertThat(throughKubectl(write(cluster, user), "")).as("kubectl").isEqualTo(expected);
-        String file = write(cluster, user); // again, since kubectl saves a refreshed token
+        assertThat(usernameViaKubectl(writeKubeconfig(cluster, user), "")).as("kubectl").isEqualTo(expected);
+        String file = writeKubeconfig(cluster, user); // again, since kubectl saves a refreshed token
 
-        assertThat(throughHttp(file, "")).startsWith(expected);
-        assertThat(throughGrpc(file)).startsWith(expected);
+        assertThat(usernameViaHttp(file, "")).startsWith(expected);
+        assertThat(usernameViaGrpc(file)).startsWith(expected);
         assertThat(
                         asMember(clients ->
                                 clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
@@ -219,9 +219,9 @@ class CliKubeconfigIT {
     @CsvSource({"api.example.org, corporate, ed", "wrong.test, pki, refused"})
     void theDaemonVerifiesAMembersServerName(String name, String authority, String expected)
             throws Exception {
-        String ca = Files.readString(folder.resolve(authority + "/ca.crt"));
-        String certificate = Files.readString(folder.resolve("ed.crt"));
-        String key = Files.readString(folder.resolve("ed.key"));
+        String ca = Files.readString(directory.resolve(authority + "/ca.crt"));
+        String certificate = Files.readString(directory.resolve("ed.crt"));
+        String key = Files.readString(directory.resolve("ed.key"));
         var values =
                 Map.of(
                         "ca.crt",
@@ -234,7 +234,7 @@ class CliKubeconfigIT {
                         name);
         var member = aCluster("fra").withEndpoint(node.api().url()).build();
         var secret = new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "fra");
-        var access = MemberAccess.of(member.spec(), SecretKeys.create(secret, values));
+        var access = MemberAccess.of(member.spec(), SecretData.create(secret, values));
 
         assertThat(asMember(clients -> clients.open(access.endpoint(), access.credentials())))
                 .startsWith(expected);
@@ -245,33 +245,33 @@ class CliKubeconfigIT {
     void savesARefreshedTokenForKubectl(boolean rotates, String refreshToken) throws Exception {
         issuer.rotatesRefreshToken.set(rotates);
         String file =
-                write("$OWN", "auth-provider: {name: oidc, config: {$IDP, id-token: $EXPIRED}}");
+                writeKubeconfig("$OWN", "auth-provider: {name: oidc, config: {$IDP, id-token: $EXPIRED}}");
 
-        assertThat(throughHttp(file, "")).isEqualTo("o:refreshed");
+        assertThat(usernameViaHttp(file, "")).isEqualTo("o:refreshed");
 
         assertThat(Path.of(file))
                 .content()
                 .contains(refreshToken)
                 .doesNotContain(variables.get("$EXPIRED"));
-        assertThat(throughKubectl(file, "")).isEqualTo("o:refreshed");
+        assertThat(usernameViaKubectl(file, "")).isEqualTo("o:refreshed");
     }
 
     @Test
     void runsThePluginAgainAfterARefusalAndPresentsItsNewCertificate() throws Exception {
         writeExecCredential("changing.json", Map.of("token", "revoked"));
-        String file = write("$OWN", "exec: {$EXEC, args: [changing]}");
+        String file = writeKubeconfig("$OWN", "exec: {$EXEC, args: [changing]}");
         try (var http = new ControlClient(Kubeconfig.find(file, Map.of()));
                 var grpc = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
-            assertThat(http.send("POST", REVIEWS, "application/json", REVIEW).status())
+            assertThat(http.send("POST", REVIEWS_PATH, "application/json", REVIEW).status())
                     .isEqualTo(401);
             assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
                     .isInstanceOf(ClientException.class);
 
             Files.write(
-                    folder.resolve("changing.json"),
-                    Files.readAllBytes(folder.resolve("cert.json")));
+                    directory.resolve("changing.json"),
+                    Files.readAllBytes(directory.resolve("cert.json")));
 
-            assertThat(http.send("POST", REVIEWS, "application/json", REVIEW).body().toJson())
+            assertThat(http.send("POST", REVIEWS_PATH, "application/json", REVIEW).body().toJson())
                     .contains("sec1");
             assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
                     .hasMessageStartingWith("sec1");
@@ -295,27 +295,27 @@ class CliKubeconfigIT {
                         + ":"
                         + first
                         + ":"
-                        + write("$OWN", "token: $ANN");
+                        + writeKubeconfig("$OWN", "token: $ANN");
         for (var user : Map.of("", "admin", "c", "o:file", "typo", REFUSED).entrySet()) {
-            assertThat(throughKubectl(list, user.getKey())).isEqualTo(user.getValue());
-            assertThat(throughHttp(list, user.getKey())).startsWith(user.getValue());
+            assertThat(usernameViaKubectl(list, user.getKey())).isEqualTo(user.getValue());
+            assertThat(usernameViaHttp(list, user.getKey())).startsWith(user.getValue());
         }
     }
 
     @Test
     void keepsTheServersPathAndSendsNoTokenWithoutTls() throws Exception {
         String file =
-                write("server: 'http://$PROXY/clusters/one/'", "token: $ANN, as: bob, as-uid: u7");
+                writeKubeconfig("server: 'http://$PROXY/clusters/one/'", "token: $ANN, as: bob, as-uid: u7");
 
-        assertThat(throughHttp(file, ""))
-                .isEqualTo("/clusters/one" + REVIEWS + " null u7")
+        assertThat(usernameViaHttp(file, ""))
+                .isEqualTo("/clusters/one" + REVIEWS_PATH + " null u7")
                 .isEqualTo(
                         asMember(clients ->
                                 clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
-                .isEqualTo(throughKubectl(file, ""));
+                .isEqualTo(usernameViaKubectl(file, ""));
     }
 
-    private static String write(String cluster, String user) throws IOException {
+    private static String writeKubeconfig(String cluster, String user) throws IOException {
         String yaml =
                 """
                 apiVersion: v1
@@ -329,24 +329,24 @@ class CliKubeconfigIT {
         for (var variable : variables.entrySet()) {
             yaml = yaml.replace(variable.getKey(), variable.getValue());
         }
-        return Files.writeString(folder.resolve("config"), yaml).toString();
+        return Files.writeString(directory.resolve("config"), yaml).toString();
     }
 
-    private static String throughKubectl(String files, String context) throws Exception {
-        var run =
-                new Kubectl(ExternalPrograms.kubectl(), Path.of(files), home)
+    private static String usernameViaKubectl(String files, String context) throws Exception {
+        var result =
+                new IsolatedKubectl(ExternalPrograms.kubectl(), Path.of(files), home)
                         .run(
                                 "auth",
                                 "whoami",
                                 "--context=" + context,
                                 "-o=jsonpath={.status.userInfo.username}");
-        return run.exit() == 0 ? run.out() : REFUSED;
+        return result.exitCode() == 0 ? result.out() : REFUSED;
     }
 
-    private static String throughHttp(String files, String context) {
+    private static String usernameViaHttp(String files, String context) {
         try (var client =
                 new ControlClient(Kubeconfig.find("", context, Map.of("KUBECONFIG", files)))) {
-            return client.send("POST", REVIEWS, "application/json", REVIEW)
+            return client.send("POST", REVIEWS_PATH, "application/json", REVIEW)
                     .body()
                     .text("status", "userInfo", "username");
         } catch (ClientException | PemException e) {
@@ -354,10 +354,10 @@ class CliKubeconfigIT {
         }
     }
 
-    private static String asMember(Function<MemberClients, KubernetesClient> open) {
-        try (var clients = new MemberClients(Duration.ofSeconds(30));
+    private static String asMember(Function<MemberClientFactory, KubernetesClient> open) {
+        try (var clients = new MemberClientFactory(Duration.ofSeconds(30));
                 var client = open.apply(clients)) {
-            return Document.parse(client.raw(REVIEWS, "POST", REVIEW))
+            return Document.parse(client.raw(REVIEWS_PATH, "POST", REVIEW))
                     .text("status", "userInfo", "username");
         } catch (ClientException | PemException | KubernetesClientException e) {
             return REFUSED + ": " + e.getMessage();
@@ -367,7 +367,7 @@ class CliKubeconfigIT {
     /**
  * Requests a backup and returns the authorization error, which starts with the user name.
  */
-    private static String throughGrpc(String file) throws Exception {
+    private static String usernameViaGrpc(String file) throws Exception {
         try (var client = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});
             return "an administrator";

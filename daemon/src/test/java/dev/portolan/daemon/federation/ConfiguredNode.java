@@ -1,12 +1,12 @@
 package dev.portolan.daemon.federation;
 
 import dev.portolan.api.security.BearerTokens;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.daemon.client.GrpcCaller;
@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 /**
  * A test fixture that runs a control node in this process, from a settings file in its own directory.
  */
-record ConfiguredNode(PortolanNode node, Path folder) {
+record ConfiguredNode(PortolanNode node, Path directory) {
     static final String ADMIN_TOKEN = "of-a-test";
 
     /** The exit code and all output of a command. */
-    record CommandResult(int exit, String output) {}
+    record CommandResult(int exitCode, String output) {}
 
-    /** Writes the settings; {@code more} is YAML that continues the section {@code api}. */
-    static Path configure(Path folder, String more) throws IOException {
-        Files.createDirectories(folder);
+    /** Writes the settings; {@code extraYaml} is YAML that continues the section {@code api}. */
+    static Path writeSettings(Path directory, String extraYaml) throws IOException {
+        Files.createDirectories(directory);
         return Files.writeString(
-                folder.resolve("portolan.yaml"),
+                directory.resolve("portolan.yaml"),
                 """
                 node: {name: %s, dataDir: "%s"}
                 grpc: {listen: "127.0.0.1:0"}
@@ -45,29 +45,29 @@ record ConfiguredNode(PortolanNode node, Path folder) {
                   listen: "127.0.0.1:0"
                   pki: "%s"
                 """
-                                .formatted(folder.getFileName(), folder, folder.resolve("pki"))
-                        + more);
+                                .formatted(directory.getFileName(), directory, directory.resolve("pki"))
+                        + extraYaml);
     }
 
     static ConfiguredNode start(
-            Path settings, Vertx vertx, InstantSource clock, Lifecycle lifecycle)
+            Path settings, Vertx vertx, InstantSource clock, ComponentLifecycle lifecycle)
             throws IOException {
-        ConfigResult read =
+        ConfigResult parsed =
                 ConfigReader.read(
                         ConfigSources.ofFile("portolan.yaml", Files.readString(settings)));
-        if (!(read instanceof ConfigResult.Valid(var config))) {
-            throw new AssertionError(read);
+        if (!(parsed instanceof ConfigResult.Valid(var config))) {
+            throw new AssertionError(parsed);
         }
-        var tokens = new BearerTokens(Map.of(ADMIN_TOKEN, Identity.administrator("admin")));
+        var tokens = new BearerTokens(Map.of(ADMIN_TOKEN, UserIdentity.administrator("admin")));
         var node =
                 lifecycle.add(
                         "node",
                         PortolanNode.start(
                                 config,
-                                new PortolanNode.Surroundings(
+                                new PortolanNode.Environment(
                                         vertx,
                                         tokens,
-                                        PortolanNode.Pace.DEMO,
+                                        PortolanNode.LoopTiming.DEMO,
                                         clock,
                                         new SecureRandom())));
         var started = new ConfiguredNode(node, settings.getParent());
@@ -85,17 +85,17 @@ record ConfiguredNode(PortolanNode node, Path folder) {
      * more} the section {@code api}.
      */
     static ConfiguredNode startWithOidc(
-            Path folder,
-            TestIssuer issuer,
+            Path directory,
+            FakeOidcIssuer issuer,
             String oidc,
-            String more,
+            String extraYaml,
             Vertx vertx,
-            Lifecycle lifecycle)
+            ComponentLifecycle lifecycle)
             throws IOException {
         String settings =
                 "  oidc: {issuerUrl: '%s', caFile: '%s', clientId: portolan, usernameClaim: email, %s}\n"
                         .formatted(issuer.url(), issuer.caFile, oidc);
-        return start(configure(folder, settings + more), vertx, InstantSource.system(), lifecycle);
+        return start(writeSettings(directory, settings + extraYaml), vertx, InstantSource.system(), lifecycle);
     }
 
     GrpcCaller grpcCaller() {
@@ -105,14 +105,14 @@ record ConfiguredNode(PortolanNode node, Path folder) {
     }
 
     Path kubeconfig() {
-        return folder.resolve("kubeconfig");
+        return directory.resolve("kubeconfig");
     }
 
     /** Runs a command against this node, as its administrator. */
-    CommandResult call(Object... words) {
+    CommandResult runAsAdmin(Object... arguments) {
         return run(
                 Stream.concat(
-                                Stream.of(words),
+                                Stream.of(arguments),
                                 Stream.of(
                                         "--kubeconfig",
                                         kubeconfig(),
@@ -121,14 +121,14 @@ record ConfiguredNode(PortolanNode node, Path folder) {
                         .toArray());
     }
 
-    static CommandResult run(Object... words) {
+    static CommandResult run(Object... arguments) {
         var output = new StringWriter();
         var writer = new PrintWriter(output, true);
-        int exit =
+        int exitCode =
                 Portolan.commandLine()
                         .setOut(writer)
                         .setErr(writer)
-                        .execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
-        return new CommandResult(exit, output.toString());
+                        .execute(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        return new CommandResult(exitCode, output.toString());
     }
 }

@@ -7,7 +7,7 @@ import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,13 +23,13 @@ import java.util.List;
  */
 @Timeout(200)
 class DrainIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final int NETWORK = 36;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final int NETWORK_OCTET = 36;
     private static final Namespace DEFAULT = Namespace.of("default");
 
     @Test
-    void workLeavesADrainedClusterAndComesBackWhenThatIsUndone() throws Exception {
-        FleetPlan plan = FleetPlan.demo().first(2).onFreePorts(NETWORK);
+    void drainMovesWorkloadsAwayAndUndoBringsThemBack() throws Exception {
+        SimulatedFleetSpec plan = SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET);
         try (TestFederation federation = TestFederation.start(plan, 1)) {
             List<String> members =
                     federation.members().stream().map(member -> member.name().value()).toList();
@@ -55,16 +55,16 @@ class DrainIT {
                           containers:
                             - {name: main, image: "registry.example.org/web:1"}
                     """);
-            await().atMost(SOON).until(() -> clusters(federation).containsAll(members));
+            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).containsAll(members));
             String drained = members.getFirst();
 
-            String said = run(federation, 0, "drain", drained);
+            String output = run(federation, 0, "drain", drained);
 
-            assertThat(said)
+            assertThat(output)
                     .contains("placements remaining on " + drained + ": 1", drained + " is empty");
-            assertThat(clusters(federation)).containsExactly(members.getLast());
+            assertThat(readyClusters(federation)).containsExactly(members.getLast());
             assertThat(run(federation, 0, "drain", "--undo", drained)).contains("is schedulable again");
-            await().atMost(SOON).until(() -> clusters(federation).containsAll(members));
+            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).containsAll(members));
             federation.apply(
                     DEFAULT,
                     """
@@ -77,7 +77,7 @@ class DrainIT {
                       clusterAffinity: {clusterNames: [%s]}
                     """
                             .formatted(drained));
-            await().atMost(SOON).until(() -> clusters(federation).equals(List.of(drained)));
+            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).equals(List.of(drained)));
             assertThat(run(federation, 1, "drain", drained))
                     .contains("these workloads cannot leave " + drained, "deployment/web", "names only [");
             assertThat(run(federation, 1, "drain", "nowhere"))
@@ -85,7 +85,7 @@ class DrainIT {
         }
     }
 
-    private static List<String> clusters(TestFederation federation) {
+    private static List<String> readyClusters(TestFederation federation) {
         return federation.placement(DEFAULT, "web-deployment").stream()
                 .filter(TestFederation::isReady)
                 .map(Placement::spec)
@@ -94,19 +94,19 @@ class DrainIT {
                 .toList();
     }
 
-    private static String run(TestFederation federation, int exit, String... command) {
-        StringWriter said = new StringWriter();
+    private static String run(TestFederation federation, int expectedExitCode, String... command) {
+        StringWriter output = new StringWriter();
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.add("--kubeconfig=" + federation.kubeconfig());
         arguments.add("--grpc-port=" + federation.nodes().getFirst().grpc().port());
-        PrintWriter writer = new PrintWriter(said, true);
+        PrintWriter writer = new PrintWriter(output, true);
         assertThat(
                         Portolan.commandLine()
                                 .setOut(writer)
                                 .setErr(writer)
                                 .execute(arguments.toArray(String[]::new)))
-                .as(() -> said.toString())
-                .isEqualTo(exit);
-        return said.toString();
+                .as(() -> output.toString())
+                .isEqualTo(expectedExitCode);
+        return output.toString();
     }
 }

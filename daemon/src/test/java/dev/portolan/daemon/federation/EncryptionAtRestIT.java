@@ -11,7 +11,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.control.encryption.EncryptionStatus;
 import dev.portolan.control.encryption.SecretKeyset;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
@@ -42,13 +42,13 @@ import java.util.stream.Stream;
  */
 @Timeout(180)
 class EncryptionAtRestIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String KEYS = "pki/secrets.keyset";
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final String KEY_FILE = "pki/secrets.keyset";
     private static final String BEFORE = "written-before-encryption";
     private static final String AFTER = "written-after-encryption";
 
-    @TempDir private Path folder;
-    private final Lifecycle lifecycle = new Lifecycle();
+    @TempDir private Path directory;
+    private final ComponentLifecycle lifecycle = new ComponentLifecycle();
     private final Vertx vertx = lifecycle.addVertx();
     private final List<ConfiguredNode> nodes = new ArrayList<>();
 
@@ -58,66 +58,66 @@ class EncryptionAtRestIT {
     }
 
     @Test
-    void migratesRotatesAndRestoresWithoutLeavingAValueOnDisk() throws Exception {
+    void migratesRotatesAndRestoresWithoutWritingPlaintext() throws Exception {
         startThreeNodesWithoutKeys();
         ConfiguredNode first = nodes.getFirst();
-        Path keys = first.folder().resolve(KEYS);
-        apply(first, "before", BEFORE);
-        assertThat(filesWith(backup("clear"), BEFORE))
+        Path keys = first.directory().resolve(KEY_FILE);
+        applySecret(first, "before", BEFORE);
+        assertThat(filesContaining(backup("clear"), BEFORE))
                 .as("the search finds plaintext in an unencrypted backup")
                 .isNotEmpty();
 
         assertThat(ConfiguredNode.run("encryption", "add-key", keys).output())
                 .contains("Created " + keys, "If your nodes already have a key file");
-        String oldKey = distribute(keys);
-        apply(nodes.getLast(), "after", AFTER);
-        assertThat(ConfiguredNode.run("encryption", "add-key", keys).exit()).isZero();
-        assertThat(first.call("encryption", "remove-key", keys, oldKey).output())
+        String oldKey = distributeKeys(keys);
+        applySecret(nodes.getLast(), "after", AFTER);
+        assertThat(ConfiguredNode.run("encryption", "add-key", keys).exitCode()).isZero();
+        assertThat(first.runAsAdmin("encryption", "remove-key", keys, oldKey).output())
                 .contains("has not finished switching");
-        String newKey = distribute(keys);
-        assertThat(first.call("encryption", "remove-key", keys, oldKey).exit()).isZero();
+        String newKey = distributeKeys(keys);
+        assertThat(first.runAsAdmin("encryption", "remove-key", keys, oldKey).exitCode()).isZero();
 
-        nodes.forEach(EncryptionAtRestIT::assertServesBoth);
+        nodes.forEach(EncryptionAtRestIT::assertServesBothSecrets);
         Path backup = backup("encrypted");
         first.node().control().compact();
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
                 .until(() ->
-                        !filesWith(first.folder().resolve("raft/snapshots"), "ciphertext")
+                        !filesContaining(first.directory().resolve("raft/snapshots"), "ciphertext")
                                 .isEmpty());
         nodes.forEach(node -> node.node().close());
-        assertThat(filesWith(first.folder().resolve("raft/journal"), BEFORE))
+        assertThat(filesContaining(first.directory().resolve("raft/journal"), BEFORE))
                 .as("the search finds plaintext in old log entries")
                 .isNotEmpty();
-        assertThat(filesWith(folder, AFTER)).isEmpty();
-        assertThat(filesWith(backup, BEFORE)).isEmpty();
+        assertThat(filesContaining(directory, AFTER)).isEmpty();
+        assertThat(filesContaining(backup, BEFORE)).isEmpty();
         assertRestoresOnlyWith(keys, newKey, backup);
     }
 
     private void assertRestoresOnlyWith(Path keys, String keyId, Path backup) throws IOException {
-        Path settings = ConfiguredNode.configure(folder.resolve("restored"), "");
-        Path restoredKeys = settings.resolveSibling(KEYS);
+        Path settings = ConfiguredNode.writeSettings(directory.resolve("restored"), "");
+        Path restoredKeys = settings.resolveSibling(KEY_FILE);
         assertThat(ConfiguredNode.run("backup", "restore", backup, "--config", settings).output())
                 .contains("needs the encryption key " + keyId, restoredKeys + " does not exist");
         PrivateFiles.write(restoredKeys, Files.readString(keys));
-        assertThat(ConfiguredNode.run("backup", "restore", backup, "--config", settings).exit())
+        assertThat(ConfiguredNode.run("backup", "restore", backup, "--config", settings).exitCode())
                 .isZero();
 
         PrivateFiles.write(restoredKeys, SecretKeyset.generate().toJson());
         assertThatThrownBy(() -> start(settings)).hasMessageContainingAll(keyId, "holds only");
         PrivateFiles.write(restoredKeys, Files.readString(keys));
         ConfiguredNode restored = start(settings);
-        assertServesBoth(restored);
+        assertServesBothSecrets(restored);
         restored.node().close();
-        assertThat(filesWith(restored.folder(), BEFORE)).isEmpty();
+        assertThat(filesContaining(restored.directory(), BEFORE)).isEmpty();
     }
 
-    private String distribute(Path keys) throws IOException {
+    private String distributeKeys(Path keys) throws IOException {
         for (ConfiguredNode node : nodes) {
-            PrivateFiles.write(node.folder().resolve(KEYS), Files.readString(keys));
+            PrivateFiles.write(node.directory().resolve(KEY_FILE), Files.readString(keys));
         }
         String keyId = SecretKeyset.read(keys).primary();
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         nodes.getFirst()
                                 .node()
@@ -129,16 +129,16 @@ class EncryptionAtRestIT {
                                                 .inUse()
                                                 .equals(List.of(keyId)))
                                 .isPresent());
-        assertThat(nodes.getFirst().call("encryption", "status").exit()).isZero();
+        assertThat(nodes.getFirst().runAsAdmin("encryption", "status").exitCode()).isZero();
         return keyId;
     }
 
     private Path backup(String name) {
-        assertThat(nodes.getFirst().call("backup", "create", folder.resolve(name)).exit()).isZero();
-        return folder.resolve(name);
+        assertThat(nodes.getFirst().runAsAdmin("backup", "create", directory.resolve(name)).exitCode()).isZero();
+        return directory.resolve(name);
     }
 
-    private static void apply(ConfiguredNode node, String name, String value) {
+    private static void applySecret(ConfiguredNode node, String name, String value) {
         try (ControlClient client = client(node)) {
             new KubectlApply(client)
                     .apply(
@@ -150,7 +150,7 @@ class EncryptionAtRestIT {
         }
     }
 
-    private static void assertServesBoth(ConfiguredNode node) {
+    private static void assertServesBothSecrets(ConfiguredNode node) {
         try (ControlClient client = client(node)) {
             List<Document> secrets = client.list("/api/v1/namespaces/default/secrets");
             assertThat(secrets)
@@ -164,7 +164,7 @@ class EncryptionAtRestIT {
         return new ControlClient(Kubeconfig.find(node.kubeconfig().toString(), Map.of()));
     }
 
-    private static List<Path> filesWith(Path root, String value) throws IOException {
+    private static List<Path> filesContaining(Path root, String value) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -182,8 +182,8 @@ class EncryptionAtRestIT {
     }
 
     private void startThreeNodesWithoutKeys() throws Exception {
-        var _ = CertificateAuthority.in(folder, "portolan", InstantSource.system());
-        List<Integer> ports = AloneAfterRestartIT.freePorts(3);
+        var _ = CertificateAuthority.loadOrCreate(directory, "portolan", InstantSource.system());
+        List<Integer> ports = RestartWithoutQuorumIT.freePorts(3);
         List<String> peers =
                 ports.stream()
                         .map(port -> "{name: n%1$d, address: '127.0.0.1:%1$d'}".formatted(port))
@@ -192,14 +192,14 @@ class EncryptionAtRestIT {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int port : ports) {
                 Path settings =
-                        ConfiguredNode.configure(
-                                folder.resolve("n" + port),
+                        ConfiguredNode.writeSettings(
+                                directory.resolve("n" + port),
                                 "control: {raft: '127.0.0.1:%d', peers: %s}"
                                         .formatted(port, peers));
                 for (String file : List.of("ca.crt", "ca.key")) {
                     PrivateFiles.write(
                             settings.resolveSibling("pki/" + file),
-                            Files.readString(folder.resolve(file)));
+                            Files.readString(directory.resolve(file)));
                 }
                 starting.add(threads.submit(() -> start(settings)));
             }

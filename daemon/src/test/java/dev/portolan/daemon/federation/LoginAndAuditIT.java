@@ -18,7 +18,7 @@ import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.PlaceBatchRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -49,16 +49,16 @@ import java.util.Map;
  */
 @Timeout(180)
 class LoginAndAuditIT {
-    private static final boolean PEER = Boolean.getBoolean("portolan.peer");
-    private static final Duration SOON = Duration.ofSeconds(90);
-    private static final Path POLICY =
+    private static final boolean USE_KUBE_APISERVER = Boolean.getBoolean("portolan.peer");
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
+    private static final Path AUDIT_POLICY =
             Path.of("src/test/resources/audit/policy.yaml").toAbsolutePath();
-    private static final String ADMIN = ConfiguredNode.ADMIN_TOKEN;
-    private static final String MAPS = "/api/v1/namespaces/default/configmaps";
-    private static final Lifecycle LIFECYCLE = new Lifecycle();
+    private static final String ADMIN_TOKEN = ConfiguredNode.ADMIN_TOKEN;
+    private static final String CONFIG_MAPS_PATH = "/api/v1/namespaces/default/configmaps";
+    private static final ComponentLifecycle LIFECYCLE = new ComponentLifecycle();
 
-    @TempDir private static Path folder;
-    private static TestIssuer issuer;
+    @TempDir private static Path directory;
+    private static FakeOidcIssuer issuer;
     private static ConfiguredNode node;
     private static BearerTokenClient api;
     private static Path log;
@@ -66,35 +66,35 @@ class LoginAndAuditIT {
     @BeforeAll
     static void start() throws Exception {
         Vertx vertx = LIFECYCLE.addVertx();
-        issuer = new TestIssuer(vertx, folder.resolve("issuer"));
-        log = folder.resolve("audit.log");
+        issuer = new FakeOidcIssuer(vertx, directory.resolve("issuer"));
+        log = directory.resolve("audit.log");
         Kubeconfig access =
-                Kubeconfig.find((PEER ? startPeer() : startNode(vertx)).toString(), Map.of());
+                Kubeconfig.find((USE_KUBE_APISERVER ? startKubeApiserver() : startNode(vertx)).toString(), Map.of());
         api = BearerTokenClient.open(access, LIFECYCLE);
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
                 .until(() ->
-                        api.send(ADMIN, "GET", "/readyz", "").statusCode() == 200
+                        api.send(ADMIN_TOKEN, "GET", "/readyz", "").statusCode() == 200
                                 && api.whoAmI(issuer.token("")).equals("ann"));
     }
 
     private static Path startNode(Vertx vertx) throws IOException {
         String oidc = "groupsClaim: groups, requiredClaims: [tenant=ours]";
-        String audit = "audit: {path: '%s', policyFile: '%s'}".formatted(log, POLICY);
-        Path home = folder.resolve("node");
+        String audit = "audit: {path: '%s', policyFile: '%s'}".formatted(log, AUDIT_POLICY);
+        Path home = directory.resolve("node");
         node = ConfiguredNode.startWithOidc(home, issuer, oidc, audit, vertx, LIFECYCLE);
         return node.kubeconfig();
     }
 
-    private static Path startPeer() throws Exception {
+    private static Path startKubeApiserver() throws Exception {
         return LIFECYCLE
                 .add(
                         "peer",
-                        RealKubernetes.start(
-                                folder,
+                        LocalKubeApiserver.start(
+                                directory,
                                 "--authorization-mode=RBAC",
                                 "--audit-log-path=" + log,
-                                "--audit-policy-file=" + POLICY,
+                                "--audit-policy-file=" + AUDIT_POLICY,
                                 "--oidc-issuer-url=" + issuer.url(),
                                 "--oidc-ca-file=" + issuer.caFile,
                                 "--oidc-client-id=portolan",
@@ -133,28 +133,28 @@ class LoginAndAuditIT {
                     'tenant': 'theirs'               | 401
                     'tenant': null                   | 401
                     """)
-    void judgesClaimsAsKubernetesDoes(String claims, String expected) throws Exception {
+    void validatesClaimsLikeKubernetes(String claims, String expected) throws Exception {
         assertThat(api.whoAmI(issuer.token(claims))).isEqualTo(expected);
     }
 
     @Test
     void refusesForgedTokens() throws Exception {
-        String[] own = issuer.token("").split("\\.");
+        String[] validParts = issuer.token("").split("\\.");
         String bossClaims = issuer.token("'email': 'boss'").split("\\.")[1];
         for (String forged :
                 List.of(
-                        own[0] + "." + bossClaims + "." + own[2],
+                        validParts[0] + "." + bossClaims + "." + validParts[2],
                         Base64URL.encode("{\"alg\":\"none\"}") + "." + bossClaims + ".",
                         issuer.token(
                                 "",
                                 JWSAlgorithm.HS256,
                                 new MACSigner(issuer.key().toPublicKey().getEncoded())),
                         issuer.token("", JWSAlgorithm.RS512, new RSASSASigner(issuer.key())),
-                        own[0]
+                        validParts[0]
                                 + "."
                                 + Base64URL.encode("{\"a\":" + "[".repeat(4000))
                                 + "."
-                                + own[2],
+                                + validParts[2],
                         Base64URL.encode("null") + ".e30.AA")) {
             assertThat(api.whoAmI(forged)).isEqualTo("401");
         }
@@ -162,7 +162,7 @@ class LoginAndAuditIT {
 
     @Test
     void refusesSystemIdentities() throws Exception {
-        assumeFalse(PEER, "kube-apiserver accepts them");
+        assumeFalse(USE_KUBE_APISERVER, "kube-apiserver accepts them");
         assertThat(api.whoAmI(issuer.token("'groups': ['system:masters']"))).isEqualTo("401");
         assertThat(api.whoAmI(issuer.token("'email': 'system:serviceaccount:a:b'")))
                 .isEqualTo("401");
@@ -182,42 +182,42 @@ class LoginAndAuditIT {
 
     @Test
     void writesTheEventsThatKubernetesWrites() throws Exception {
-        String map =
+        String configMap =
                 "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': 'a'}, 'data': {'k':"
                         + " 'v'}}";
         List<HttpResponse<String>> responses =
                 List.of(
-                        api.send(ADMIN, "GET", "/healthz", ""),
-                        api.send(ADMIN, "GET", MAPS + "/ignored", ""),
-                        api.send(ADMIN, "POST", MAPS, map),
-                        api.send(ADMIN, "POST", MAPS, map),
-                        api.send(ADMIN, "PATCH", MAPS + "/a", "{'data': {'k': 'w'}}"),
-                        api.send(ADMIN, "PUT", MAPS + "/a", map),
-                        api.send(ADMIN, "GET", MAPS + "?fieldSelector=metadata.name%3Da", ""),
-                        api.send(ADMIN, "GET", MAPS + "?watch=true&timeoutSeconds=1", ""),
-                        api.send(ADMIN, "GET", "/api/v1/namespaces/default", ""),
+                        api.send(ADMIN_TOKEN, "GET", "/healthz", ""),
+                        api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "/ignored", ""),
+                        api.send(ADMIN_TOKEN, "POST", CONFIG_MAPS_PATH, configMap),
+                        api.send(ADMIN_TOKEN, "POST", CONFIG_MAPS_PATH, configMap),
+                        api.send(ADMIN_TOKEN, "PATCH", CONFIG_MAPS_PATH + "/a", "{'data': {'k': 'w'}}"),
+                        api.send(ADMIN_TOKEN, "PUT", CONFIG_MAPS_PATH + "/a", configMap),
+                        api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "?fieldSelector=metadata.name%3Da", ""),
+                        api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "?watch=true&timeoutSeconds=1", ""),
+                        api.send(ADMIN_TOKEN, "GET", "/api/v1/namespaces/default", ""),
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "GET",
                                 "/apis/apps/v1/namespaces/default/deployments/web/scale",
                                 ""),
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "GET",
-                                MAPS,
+                                CONFIG_MAPS_PATH,
                                 "",
                                 "Impersonate-User",
                                 "bob",
                                 "Impersonate-Group",
                                 "dev"),
                         api.send(issuer.token(""), "GET", "/api/v1/secrets", ""),
-                        api.send("guessed", "GET", MAPS, ""),
-                        api.send(ADMIN, "DELETE", MAPS + "/a", ""),
-                        api.send(ADMIN, "DELETE", MAPS, ""),
-                        api.send(ADMIN, "GET", "/version", ""));
-        Path expected = POLICY.resolveSibling("kube-apiserver.jsonl");
-        if (PEER) {
-            await().atMost(SOON)
+                        api.send("guessed", "GET", CONFIG_MAPS_PATH, ""),
+                        api.send(ADMIN_TOKEN, "DELETE", CONFIG_MAPS_PATH + "/a", ""),
+                        api.send(ADMIN_TOKEN, "DELETE", CONFIG_MAPS_PATH, ""),
+                        api.send(ADMIN_TOKEN, "GET", "/version", ""));
+        Path expected = AUDIT_POLICY.resolveSibling("kube-apiserver.jsonl");
+        if (USE_KUBE_APISERVER) {
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> !comparable(log, List.of(responses.getLast())).isEmpty());
             Files.write(
                     expected, comparable(log, responses).stream().map(Document::toJson).toList());
@@ -229,26 +229,26 @@ class LoginAndAuditIT {
 
     @Test
     void keepsSecretsAndTokensOutOfTheLog() throws Exception {
-        assumeFalse(PEER, "kube-apiserver logs the bodies");
+        assumeFalse(USE_KUBE_APISERVER, "kube-apiserver logs the bodies");
         String secret =
                 "{'apiVersion': 'v1', 'kind': 'Secret', 'metadata': {'name': 's'}, 'data': {'k':"
                         + " %s}}";
         var responses =
                 List.of(
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "POST",
                                 "/api/v1/namespaces/default/%73ecrets",
                                 secret.formatted("'aHVudGVy'")),
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "POST",
                                 "/api/v1/namespaces/default/secrets",
                                 secret.formatted("aHVudGVy")));
 
         assertThat(responses).extracting(HttpResponse::statusCode).containsExactly(201, 400);
-        await().atMost(SOON).until(() -> comparable(log, responses).size() == 4);
-        assertThat(Files.readString(log)).doesNotContain("aHVudGVy", ADMIN);
+        await().atMost(AWAIT_TIMEOUT).until(() -> comparable(log, responses).size() == 4);
+        assertThat(Files.readString(log)).doesNotContain("aHVudGVy", ADMIN_TOKEN);
         assertThat(
                         node.node()
                                 .control()
@@ -262,24 +262,24 @@ class LoginAndAuditIT {
     }
 
     @Test
-    void recordsGrpcCallsAndTheirRefusals() throws Exception {
-        assumeFalse(PEER);
+    void auditsAllowedAndDeniedGrpcCalls() throws Exception {
+        assumeFalse(USE_KUBE_APISERVER);
         String ann = issuer.token("");
         for (String user :
                 List.of(
-                        ADMIN,
+                        ADMIN_TOKEN,
                         "guessed",
                         ann,
                         ann + "\n    as: boss\n    as-groups: ['system:masters']",
-                        ADMIN + "\n    as: bob")) {
+                        ADMIN_TOKEN + "\n    as: bob")) {
             Path kubeconfig =
                     Files.writeString(
-                            folder.resolve("grpc"),
-                            Files.readString(node.kubeconfig()).replace(ADMIN, user));
+                            directory.resolve("grpc"),
+                            Files.readString(node.kubeconfig()).replace(ADMIN_TOKEN, user));
             ConfiguredNode.run(
                     "backup",
                     "create",
-                    folder.resolve("backup" + user.length()),
+                    directory.resolve("backup" + user.length()),
                     "--kubeconfig",
                     kubeconfig,
                     "--grpc-port",
@@ -304,8 +304,8 @@ class LoginAndAuditIT {
     }
 
     @Test
-    void recordsAStreamThatItsClientAbandonsAndARefusedAgent() throws Exception {
-        assumeFalse(PEER);
+    void auditsCancelledStreamAndRejectedAgentRequest() throws Exception {
+        assumeFalse(USE_KUBE_APISERVER);
         var request =
                 FollowRequest.newBuilder()
                         .addTypes(ObjectType.newBuilder().setPlural("secrets"))
@@ -320,12 +320,12 @@ class LoginAndAuditIT {
                                     }))
                     .hasMessage("enough");
         }
-        try (var stranger =
+        try (var anonymous =
                 HttpClient.newBuilder()
                         .sslContext(api.http().sslContext())
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {
-            stranger.send(
+            anonymous.send(
                     HttpRequest.newBuilder(api.server().resolve("/portolan/v1/agents/x")).build(),
                     HttpResponse.BodyHandlers.discarding());
         }
@@ -344,7 +344,7 @@ class LoginAndAuditIT {
 
     @Test
     void recordsTheObjectsThatAFailedGrpcCallWrote() throws Exception {
-        assumeFalse(PEER);
+        assumeFalse(USE_KUBE_APISERVER);
         var batch =
                 PlaceBatchRequest.newBuilder()
                         .addManifests(
@@ -363,23 +363,23 @@ class LoginAndAuditIT {
 
     @Test
     void aRequestCannotDisguiseItsVerbOrObject() throws Exception {
-        assumeFalse(PEER);
-        String maps = MAPS.replace("default", "portolan-system");
+        assumeFalse(USE_KUBE_APISERVER);
+        String configMapsPath = CONFIG_MAPS_PATH.replace("default", "portolan-system");
         var responses =
                 List.of(
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "POST",
-                                maps + "?includeObject=None",
+                                configMapsPath + "?includeObject=None",
                                 "{'metadata': {'name': 'table'}}",
                                 "Accept",
                                 "application/json;as=Table;v=v1;g=meta.k8s.io"),
                         api.send(
-                                ADMIN,
+                                ADMIN_TOKEN,
                                 "GET",
-                                maps + "?WATCH=1&FIELDSELECTOR=metadata.name=ignored",
+                                configMapsPath + "?WATCH=1&FIELDSELECTOR=metadata.name=ignored",
                                 ""),
-                        api.send(ADMIN, "GET", maps + "?fieldSelector=metadata.name=x!=y", ""));
+                        api.send(ADMIN_TOKEN, "GET", configMapsPath + "?fieldSelector=metadata.name=x!=y", ""));
 
         assertThat(Document.parse(responses.getLast().body()).items("items")).isEmpty();
         await().untilAsserted(() ->

@@ -8,7 +8,7 @@ import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,19 +26,19 @@ import java.util.Optional;
  */
 @Timeout(200)
 class PlacementQuotaIT {
-    private static final int NETWORK = 36;
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final int NETWORK_OCTET = 36;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Namespace TEAM = Namespace.of("team");
 
     @TempDir private static Path home;
     private static TestFederation federation;
-    private static Kubectl kubectl;
+    private static IsolatedKubectl kubectl;
 
     @BeforeAll
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
-        federation = TestFederation.start(FleetPlan.demo().first(2).onFreePorts(NETWORK), 1);
-        kubectl = new Kubectl(binary, federation.kubeconfig(), home);
+        federation = TestFederation.start(SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET), 1);
+        kubectl = new IsolatedKubectl(binary, federation.kubeconfig(), home);
         apply(
                 """
                 apiVersion: v1
@@ -62,7 +62,7 @@ class PlacementQuotaIT {
     }
 
     @Test
-    void holdsBackWhatItDoesNotAdmitUntilItIsRaisedAndTakesNothingAwayWhenItIsLowered()
+    void blocksExcessReplicasUntilRaisedAndEvictsNothingWhenLowered()
             throws Exception {
         apply(quota("400m"));
         apply(deployment("base", 1));
@@ -70,12 +70,12 @@ class PlacementQuotaIT {
         apply(deployment("web", 5));
         awaitPlaced("web", 3, 2);
 
-        String why =
+        String expectedReason =
                 "quota compute of namespace team: 100m of 400m cpu used by others, 500m asked for,"
                         + " fits 3 of 5 replicas";
         assertThat(kubectl.run("describe", "placement", "web-deployment", "-n", "team").out())
-                .contains(why);
-        assertThat(kubectl.run("get", "events", "-n", "team").out()).contains("Unplaced", why);
+                .contains(expectedReason);
+        assertThat(kubectl.run("get", "events", "-n", "team").out()).contains("Unplaced", expectedReason);
         awaitUsed("requests.cpu: 400m/400m");
 
         apply(quota("1"));
@@ -104,7 +104,7 @@ class PlacementQuotaIT {
     }
 
     @Test
-    void refusesALimitThatItCouldNotHold() throws Exception {
+    void rejectsQuotaOnUnsupportedResource() throws Exception {
         assertThat(
                         kubectl.apply(
                                 "limits.yaml",
@@ -112,7 +112,7 @@ class PlacementQuotaIT {
                                         .replace("requests.cpu", "limits.cpu")
                                         .replace("compute", "l")))
                 .isEqualTo(
-                        new Kubectl.Run(
+                        new IsolatedKubectl.Result(
                                 1,
                                 "",
                                 "The PlacementQuota \"l\" is invalid: spec: Invalid value:"
@@ -124,7 +124,7 @@ class PlacementQuotaIT {
 
     private static void awaitPlaced(String deployment, int placed, int unplaced) {
         await(deployment)
-                .atMost(SOON)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> {
                     Optional<Placement> found =
                             federation.placement(TEAM, deployment + "-deployment");
@@ -144,15 +144,15 @@ class PlacementQuotaIT {
 
     private static void awaitUsed(String used) {
         await(used)
-                .atMost(SOON)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(kubectl.run("get", "pq", "compute", "-n", "team").out())
                                 .contains(used));
     }
 
     private static void apply(String manifest) throws IOException, InterruptedException {
-        Kubectl.Run run = kubectl.apply("manifest.yaml", manifest);
-        assertThat(run.exit()).as(run.err()).isZero();
+        IsolatedKubectl.Result result = kubectl.apply("manifest.yaml", manifest);
+        assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
     private static String quota(String cpu) {

@@ -21,15 +21,15 @@ import java.util.stream.Stream;
  */
 @Timeout(200)
 class PriorityIT {
-    private static final int NETWORK = 51;
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final int NETWORK_OCTET = 51;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir private static Path home;
-    private static FederationThroughKubectl federation;
+    private static KubectlFederation federation;
 
     @BeforeAll
     static void start() throws Exception {
-        federation = FederationThroughKubectl.start(2, NETWORK, home);
+        federation = KubectlFederation.start(2, NETWORK_OCTET, home);
         federation.apply(
                 """
                 apiVersion: scheduling.k8s.io/v1
@@ -54,10 +54,10 @@ class PriorityIT {
     }
 
     @Test
-    void aBatchJobGivesWayToWhatIsUrgentAndASetWaitsForRoomForAllOfIt() throws Exception {
+    void urgentWorkloadPreemptsBatchAndGangWaitsUntilItFits() throws Exception {
         federation.apply(deployment("batch", 9, "", ""));
-        federation.awaitThat("batch", "{.spec.replicas}", "9");
-        int without =
+        federation.awaitPlacementField("batch", "{.spec.replicas}", "9");
+        int unplaced =
                 Integer.parseInt(
                         federation.run(
                                 "get",
@@ -65,50 +65,50 @@ class PriorityIT {
                                 "batch-deployment",
                                 "-o",
                                 "jsonpath={.status.unplaced}"));
-        assertThat(without).isBetween(1, 7);
+        assertThat(unplaced).isBetween(1, 7);
 
         federation.apply(deployment("urgent", 1, "", "priorityClassName: urgent"));
-        federation.awaitThat("urgent", "{.spec.clusters[*].replicas}", "1");
-        federation.awaitThat("batch", "{.status.unplaced}", Integer.toString(without + 1));
-        federation.awaitThat("batch", "{.status.preempted}", "1");
+        federation.awaitPlacementField("urgent", "{.spec.clusters[*].replicas}", "1");
+        federation.awaitPlacementField("batch", "{.status.unplaced}", Integer.toString(unplaced + 1));
+        federation.awaitPlacementField("batch", "{.status.preempted}", "1");
         assertThat(federation.run("get", "events"))
                 .contains("Preempted", "for deployment/urgent, which has");
 
-        String ofTwo = "portolan.dev/set: spark, portolan.dev/set-size: \"2\"";
-        federation.apply(deployment("driver", 1, ofTwo, ""));
-        federation.apply(deployment("workers", 1, ofTwo, ""));
+        String gangAnnotations = "portolan.dev/set: spark, portolan.dev/set-size: \"2\"";
+        federation.apply(deployment("driver", 1, gangAnnotations, ""));
+        federation.apply(deployment("workers", 1, gangAnnotations, ""));
         federation.run("delete", "deployment", "urgent");
-        federation.awaitThat("batch", "{.status.unplaced}", Integer.toString(without));
-        federation.awaitThat("driver", "{.spec.clusters}", "");
+        federation.awaitPlacementField("batch", "{.status.unplaced}", Integer.toString(unplaced));
+        federation.awaitPlacementField("driver", "{.spec.clusters}", "");
 
         federation.run("delete", "deployment", "batch");
-        federation.awaitThat("driver", "{.spec.clusters[*].replicas}", "1");
-        federation.awaitThat("workers", "{.spec.clusters[*].replicas}", "1");
+        federation.awaitPlacementField("driver", "{.spec.clusters[*].replicas}", "1");
+        federation.awaitPlacementField("workers", "{.spec.clusters[*].replicas}", "1");
         federation.run("delete", "deployment", "driver", "workers");
     }
 
     @Test
-    void sellsNoCoreTwiceToThoseWhoComeAtOnce() throws Exception {
+    void concurrentWorkloadsNeverOvercommitCapacity() throws Exception {
         federation.apply(deployment("one", 9, "", ""));
-        federation.awaitThat("one", "{.spec.replicas}", "9");
-        int room = placed();
-        assertThat(room).isBetween(2, 8);
+        federation.awaitPlacementField("one", "{.spec.replicas}", "9");
+        int capacity = placedReplicas();
+        assertThat(capacity).isBetween(2, 8);
         federation.run("delete", "deployment", "one");
 
-        List<String> many = IntStream.range(0, 9).mapToObj(i -> "many-" + i).toList();
+        List<String> names = IntStream.range(0, 9).mapToObj(i -> "many-" + i).toList();
         federation.apply(
-                many.stream()
+                names.stream()
                         .map(name -> deployment(name, 1, "", ""))
                         .collect(Collectors.joining("---\n")));
-        for (String name : many) {
-            federation.awaitThat(name, "{.spec.replicas}", "1");
-            assertThat(placed()).isLessThanOrEqualTo(room);
+        for (String name : names) {
+            federation.awaitPlacementField(name, "{.spec.replicas}", "1");
+            assertThat(placedReplicas()).isLessThanOrEqualTo(capacity);
         }
-        await().atMost(SOON).until(() -> placed() == room);
+        await().atMost(AWAIT_TIMEOUT).until(() -> placedReplicas() == capacity);
         federation.run("delete", "deployment", "--all");
     }
 
-    private static int placed() throws Exception {
+    private static int placedReplicas() throws Exception {
         String replicas =
                 federation.run(
                         "get",
@@ -122,7 +122,7 @@ class PriorityIT {
     }
 
     @Test
-    void anExpressionAndAPriceSayWhere() throws Exception {
+    void placesByCostAndByCelExpression() throws Exception {
         String[] members =
                 federation
                         .run("get", "memberclusters", "-o", "jsonpath={.items[*].metadata.name}")
@@ -143,22 +143,22 @@ class PriorityIT {
                 "{\"spec\":{\"costPerCoreHour\":0.02}}");
         federation.apply(policy("thrifty", "scoreWeights: {cost: 10}"));
         federation.apply(deployment("thrifty", 1, "", "").replace("cpu: \"6\"", "cpu: 100m"));
-        federation.awaitThat("thrifty", "{.spec.clusters[*].cluster}", members[1]);
+        federation.awaitPlacementField("thrifty", "{.spec.clusters[*].cluster}", members[1]);
 
         federation.apply(
                 policy(
                         "thrifty",
                         "clusterAffinity: {celExpressions: [\"cluster.name == '%s'\"]}"
                                 .formatted(members[0])));
-        federation.awaitThat("thrifty", "{.spec.clusters[*].cluster}", members[0]);
+        federation.awaitPlacementField("thrifty", "{.spec.clusters[*].cluster}", members[0]);
 
-        Kubectl.Run refused =
+        IsolatedKubectl.Result refused =
                 federation
                         .kubectl()
                         .apply(
                                 "bad.yaml",
                                 policy("bad", "clusterAffinity: {celExpressions: [\"name ==\"]}"));
-        assertThat(refused.exit()).isEqualTo(1);
+        assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("spec.clusterAffinity", "is no expression");
         federation.run("delete", "deployment", "thrifty");
     }
@@ -177,7 +177,7 @@ class PriorityIT {
                 .formatted(name, spec);
     }
 
-    private static String deployment(String name, int replicas, String annotations, String more) {
+    private static String deployment(String name, int replicas, String annotations, String extraPodSpec) {
         return """
         apiVersion: apps/v1
         kind: Deployment
@@ -194,6 +194,6 @@ class PriorityIT {
                   image: registry.example.org/%1$s:1
                   resources: {requests: {cpu: "6", memory: 64Mi}}
         """
-                .formatted(name, replicas, annotations, more);
+                .formatted(name, replicas, annotations, extraPodSpec);
     }
 }

@@ -3,16 +3,16 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.MemoryStore;
-import dev.portolan.daemon.cluster.FollowedClusters;
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.catalog.CatalogObjects;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.ExternalPrograms;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -45,8 +45,8 @@ import java.util.SplittableRandom;
  */
 @Timeout(300)
 class RealKubernetesIT {
-    private static final int NETWORK = 37;
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int NETWORK_OCTET = 37;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String NODE =
             """
@@ -114,19 +114,19 @@ class RealKubernetesIT {
             """;
 
     @TempDir private static Path home;
-    private static Optional<RealKubernetes> kubernetes = Optional.empty();
-    private static Kubectl inside;
+    private static Optional<LocalKubeApiserver> kubernetes = Optional.empty();
+    private static IsolatedKubectl memberKubectl;
 
     @BeforeAll
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
         kubernetes =
-                Optional.of(RealKubernetes.start(Files.createDirectories(home.resolve("real"))));
-        inside = new Kubectl(binary, kubernetes.get().kubeconfig(), home);
-        await().atMost(SOON).until(() -> inside.run("get", "--raw", "/readyz").exit() == 0);
-        await().atMost(SOON).until(() -> inside.apply("node", NODE).exit() == 0);
-        inside("patch", "node", "one", "--subresource=status", "--type=merge", "-p", NODE_STATUS);
-        inside("taint", "node", "one", "node.kubernetes.io/not-ready-");
+                Optional.of(LocalKubeApiserver.start(Files.createDirectories(home.resolve("real"))));
+        memberKubectl = new IsolatedKubectl(binary, kubernetes.get().kubeconfig(), home);
+        await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.run("get", "--raw", "/readyz").exitCode() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.apply("node", NODE).exitCode() == 0);
+        runInMember("patch", "node", "one", "--subresource=status", "--type=merge", "-p", NODE_STATUS);
+        runInMember("taint", "node", "one", "node.kubernetes.io/not-ready-");
     }
 
     @AfterAll
@@ -137,43 +137,43 @@ class RealKubernetesIT {
     }
 
     @Test
-    void isAMemberLikeAnyOther() throws Exception {
-        FleetPlan plan = FleetPlan.demo().first(1).onFreePorts(NETWORK);
+    void propagatesWorkloadToRealApiServerAndExportsItsService() throws Exception {
+        SimulatedFleetSpec plan = SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET);
         try (TestFederation federation = TestFederation.start(plan, 1)) {
-            Kubectl outside = new Kubectl(inside.binary(), federation.kubeconfig(), home);
+            IsolatedKubectl controlKubectl = new IsolatedKubectl(memberKubectl.binary(), federation.kubeconfig(), home);
             String kubeconfig = Files.readString(kubernetes.orElseThrow().kubeconfig());
-            assertThat(outside.apply("member", member(kubeconfig)).exit()).isZero();
-            await().atMost(SOON)
+            assertThat(controlKubectl.apply("member", memberManifests(kubeconfig)).exitCode()).isZero();
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
                             federation.members().stream()
                                     .filter(member -> member.name().value().equals("real"))
                                     .anyMatch(MemberCluster::isReady));
 
-            assertThat(outside.apply("shop", SHOP).err()).isEmpty();
-            await().atMost(SOON)
+            assertThat(controlKubectl.apply("shop", SHOP).err()).isEmpty();
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
-                            inside.run("get", "deployment,service,configmap", "cart").exit() == 0);
-            assertThat(inside("get", "deployment", "cart", "-o", "jsonpath={.spec.replicas}"))
+                            memberKubectl.run("get", "deployment,service,configmap", "cart").exitCode() == 0);
+            assertThat(runInMember("get", "deployment", "cart", "-o", "jsonpath={.spec.replicas}"))
                     .isEqualTo("2");
-            assertThat(inside.apply("endpoints", ENDPOINTS).err()).isEmpty();
-            await().atMost(SOON)
+            assertThat(memberKubectl.apply("endpoints", ENDPOINTS).err()).isEmpty();
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(
                                             federation.resolve(
                                                     "cart.default.svc.clusterset.local.", Type.A))
                                     .extracting(Record::rdataToString)
                                     .containsExactly("192.0.2.1"));
-            await().atMost(SOON)
-                    .until(() -> inside.run("get", "service", "portolan-import-cart").exit() == 0);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> memberKubectl.run("get", "service", "portolan-import-cart").exitCode() == 0);
 
-            assertThat(outside.run("set", "image", "deployment/cart", "server=cart:2").exit())
+            assertThat(controlKubectl.run("set", "image", "deployment/cart", "server=cart:2").exitCode())
                     .isZero();
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
-                            inside("get", "deployment", "cart", "-o", "jsonpath={..image}")
+                            runInMember("get", "deployment", "cart", "-o", "jsonpath={..image}")
                                     .equals("cart:2"));
-            assertThat(outside.run("delete", "deployment", "cart").exit()).isZero();
-            await().atMost(SOON).until(() -> inside.run("get", "deployment", "cart").exit() != 0);
+            assertThat(controlKubectl.run("delete", "deployment", "cart").exitCode()).isZero();
+            await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.run("get", "deployment", "cart").exitCode() != 0);
         }
     }
 
@@ -181,9 +181,9 @@ class RealKubernetesIT {
  * The DNS server takes the place of the cluster's CoreDNS.
  */
     @Test
-    void itsNamesAreServed() throws Exception {
+    void servesClusterDnsFromRealApiServer() throws Exception {
         assertThat(
-                        inside.apply(
+                        memberKubectl.apply(
                                         "web",
                                         """
                                         apiVersion: v1
@@ -191,9 +191,9 @@ class RealKubernetesIT {
                                         metadata: {name: web}
                                         spec: {ports: [{name: http, port: 80}]}
                                         """)
-                                .exit())
+                                .exitCode())
                 .isZero();
-        String address = inside("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
+        String address = runInMember("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
         String corefile =
                 """
                 .:0 {
@@ -211,16 +211,16 @@ class RealKubernetesIT {
                 DnsServer.start(
                         DnsOptions.DEFAULT,
                         Corefile.parse(corefile),
-                        CatalogObjects.in(new MemoryStore()),
-                        new FollowedClusters(() -> vertx, registry),
+                        CatalogListWatcher.forStore(new InMemoryStore()),
+                        new InformerKubernetesSource(() -> vertx, registry),
                         registry,
                         InstantSource.system(),
                         new SplittableRandom(1))) {
             assertThat(resolve(server, "web.default.svc.cluster.local.")).containsExactly(address);
             assertThat(resolve(server, "kubernetes.default.svc.cluster.local."))
                     .containsExactly("10.96.0.1");
-            inside("delete", "service", "web");
-            await().atMost(SOON)
+            runInMember("delete", "service", "web");
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(resolve(server, "web.default.svc.cluster.local."))
                                     .isEmpty());
@@ -231,13 +231,13 @@ class RealKubernetesIT {
 
     private static List<String> resolve(DnsServer server, String name) throws IOException {
         var resolver = new SimpleResolver(server.addresses().values().iterator().next());
-        Message question = Message.newQuery(Record.newRecord(new Name(name), Type.A, DClass.IN));
-        return resolver.send(question).getSection(Section.ANSWER).stream()
+        Message query = Message.newQuery(Record.newRecord(new Name(name), Type.A, DClass.IN));
+        return resolver.send(query).getSection(Section.ANSWER).stream()
                 .map(Record::rdataToString)
                 .toList();
     }
 
-    private static String member(String kubeconfig) {
+    private static String memberManifests(String kubeconfig) {
         return """
         apiVersion: v1
         kind: Secret
@@ -260,9 +260,9 @@ class RealKubernetesIT {
     /**
  * Runs kubectl against the real API server, asserts that it succeeds, and returns its output.
  */
-    private static String inside(String... arguments) throws Exception {
-        Kubectl.Run run = inside.run(arguments);
-        assertThat(run.exit()).as(run.err()).isZero();
-        return run.out();
+    private static String runInMember(String... arguments) throws Exception {
+        IsolatedKubectl.Result result = memberKubectl.run(arguments);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out();
     }
 }

@@ -19,30 +19,30 @@ record RealManifests(Path root) {
     /**
  * The API versions of Istio and Kustomize, which a plain cluster does not serve.
  */
-    private static final String FOREIGN = ".*istio\\.io/.*|kustomize\\..*";
+    private static final String ADD_ON_API_VERSIONS = ".*istio\\.io/.*|kustomize\\..*";
 
     /**
  * Locates the manifests; empty if the directory does not exist.
  */
     static Optional<RealManifests> find() {
-        String named = System.getProperty("portolan.data", "");
-        if (!named.isEmpty()) {
-            return existing(Path.of(named, "manifests"));
+        String configured = System.getProperty("portolan.data", "");
+        if (!configured.isEmpty()) {
+            return ifDirectory(Path.of(configured, "manifests"));
         }
-        Path at = Path.of("").toAbsolutePath();
-        while (at != null) {
-            Optional<RealManifests> found = existing(at.resolve("shared/data/manifests"));
+        Path ancestor = Path.of("").toAbsolutePath();
+        while (ancestor != null) {
+            Optional<RealManifests> found = ifDirectory(ancestor.resolve("shared/data/manifests"));
             if (found.isPresent()) {
                 return found;
             }
-            at = at.getParent();
+            ancestor = ancestor.getParent();
         }
         return Optional.empty();
     }
 
-    private static Optional<RealManifests> existing(Path folder) {
-        return Files.isDirectory(folder)
-                ? Optional.of(new RealManifests(folder))
+    private static Optional<RealManifests> ifDirectory(Path directory) {
+        return Files.isDirectory(directory)
+                ? Optional.of(new RealManifests(directory))
                 : Optional.empty();
     }
 
@@ -50,9 +50,9 @@ record RealManifests(Path root) {
  * Returns Online Boutique, a shop of eleven services, with its network policies and without its Istio objects.
  */
     List<Document> onlineBoutique() {
-        List<Document> all = new ArrayList<>(read("online-boutique"));
-        all.addAll(read("online-boutique/network-policies"));
-        return all;
+        List<Document> objects = new ArrayList<>(read("online-boutique"));
+        objects.addAll(read("online-boutique/network-policies"));
+        return objects;
     }
 
     /**
@@ -72,12 +72,12 @@ record RealManifests(Path root) {
     /**
  * Parses the files in a directory, ignoring subdirectories.
  */
-    private List<Document> read(String folder) {
+    private List<Document> read(String directory) {
         List<Document> objects = new ArrayList<>();
-        try (Stream<Path> files = Files.list(root.resolve(folder))) {
+        try (Stream<Path> files = Files.list(root.resolve(directory))) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 KubectlApply.read(file.toString(), Files.readString(file)).stream()
-                        .filter(object -> !object.apiVersion().matches(FOREIGN))
+                        .filter(object -> !object.apiVersion().matches(ADD_ON_API_VERSIONS))
                         .forEach(objects::add);
             }
         } catch (IOException e) {

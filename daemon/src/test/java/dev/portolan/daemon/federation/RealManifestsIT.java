@@ -8,14 +8,14 @@ import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 
 import org.junit.jupiter.api.AfterAll;
@@ -39,8 +39,8 @@ import java.util.TreeMap;
  */
 @Timeout(300)
 class RealManifestsIT {
-    private static final int NETWORK = 31;
-    private static final Duration SETTLED = Duration.ofMinutes(2);
+    private static final int NETWORK_OCTET = 31;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
     private static final Namespace BOUTIQUE = Namespace.of("boutique");
     private static final Namespace GUESTBOOK = Namespace.of("guestbook");
     private static final Namespace DEFAULT = Namespace.of("default");
@@ -91,7 +91,7 @@ class RealManifestsIT {
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());
         APPLIED.put(DEFAULT, manifests.cassandra());
-        federation = TestFederation.start(FleetPlan.demo().onFreePorts(NETWORK), 1);
+        federation = TestFederation.start(SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET), 1);
         federation.apply(
                 Namespace.NONE,
                 """
@@ -124,7 +124,7 @@ class RealManifestsIT {
                             Placement placement = awaitReady(namespace, workload);
                             assertThat(placement.status().verdicts())
                                     .as("verdicts of %s", placement.name())
-                                    .extracting(Verdict::cluster)
+                                    .extracting(PlacementVerdict::cluster)
                                     .containsAll(
                                             placement.spec().clusters().stream()
                                                     .map(ClusterReplicas::cluster)
@@ -140,7 +140,7 @@ class RealManifestsIT {
     }
 
     @Test
-    void whatAWorkloadNeedsComesWithIt() {
+    void propagatesDependenciesWithWorkload() {
         awaitReady(BOUTIQUE, "cartservice", "Deployment");
         for (ClusterReplicas share : clusters(BOUTIQUE, "cartservice-deployment")) {
             SimulatedCluster member = federation.fleet().member(share.cluster());
@@ -148,7 +148,7 @@ class RealManifestsIT {
             assertThat(find(member, ResourceType.SERVICE_ACCOUNTS, BOUTIQUE, "cartservice"))
                     .isPresent();
         }
-        await().atMost(SETTLED)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(federation.fleet().members())
                                 .allSatisfy(member ->
@@ -157,7 +157,7 @@ class RealManifestsIT {
     }
 
     @Test
-    void cassandraHasBoundClaimsOfTheClassThatItsMemberCallsFast() {
+    void bindsCassandraClaimsWithMappedStorageClass() {
         awaitReady(DEFAULT, "cassandra", "StatefulSet");
         List<ClusterReplicas> clusters = clusters(DEFAULT, "cassandra-statefulset");
         assertThat(clusters).extracting(ClusterReplicas::replicas).containsExactly(3);
@@ -180,14 +180,14 @@ class RealManifestsIT {
                                             claim.text("spec", "volumeName"))
                                     .orElseThrow();
                     assertThat(volume.text("spec", "storageClassName"))
-                            .isEqualTo(TestFederation.fastClass(member));
+                            .isEqualTo(TestFederation.fastStorageClass(member));
                 });
         await("the claims appear in the member's status")
-                .atMost(SETTLED)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> {
                     MemberCluster stored =
                             federation.members().stream()
-                                    .filter(known -> known.name().equals(member.name()))
+                                    .filter(candidate -> candidate.name().equals(member.name()))
                                     .findFirst()
                                     .orElseThrow();
                     assertThat(stored.status().claimsIn(DEFAULT))
@@ -201,34 +201,34 @@ class RealManifestsIT {
                 services(objects)
                         .forEach(service -> {
                             boolean headless = service.text("spec", "clusterIP").equals("None");
-                            boolean balanced = service.text("spec", "type").equals("LoadBalancer");
-                            String address =
+                            boolean loadBalancer = service.text("spec", "type").equals("LoadBalancer");
+                            String addressPattern =
                                     headless
                                             ? "10\\.14[1-5]\\.\\d+\\.\\d+"
-                                            : "127\\.31\\.[1-5]\\." + (balanced ? "1\\d" : "1");
-                            int answers = headless ? 3 : 2;
-                            String name = name(service.name(), namespace);
+                                            : "127\\.31\\.[1-5]\\." + (loadBalancer ? "1\\d" : "1");
+                            int maxAnswers = headless ? 3 : 2;
+                            String name = hostname(service.name(), namespace);
                             await(name)
-                                    .atMost(SETTLED)
+                                    .atMost(AWAIT_TIMEOUT)
                                     .untilAsserted(() ->
                                             assertThat(addresses(name))
                                                     .as(name)
-                                                    .hasSizeBetween(1, answers)
+                                                    .hasSizeBetween(1, maxAnswers)
                                                     .allSatisfy(
-                                                            a -> assertThat(a).matches(address)));
+                                                            actual -> assertThat(actual).matches(addressPattern)));
                         }));
     }
 
     @Test
-    void answersOfAClusterIpServiceAreTheGatewaysOfWhereItRuns() {
+    void clusterIpServiceResolvesToGatewaysOfItsClusters() {
         awaitReady(BOUTIQUE, "checkoutservice", "Deployment");
         List<String> gateways =
                 clusters(BOUTIQUE, "checkoutservice-deployment").stream()
                         .map(share -> federation.fleet().member(share.cluster()))
                         .map(member -> member.gateway().address())
                         .toList();
-        String name = name("checkoutservice", BOUTIQUE);
-        await().atMost(SETTLED)
+        String name = hostname("checkoutservice", BOUTIQUE);
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(addresses(name)).containsExactlyInAnyOrderElementsOf(gateways));
         assertThat(federation.resolve("_grpc._tcp." + name, Type.SRV))
@@ -237,19 +237,19 @@ class RealManifestsIT {
     }
 
     @Test
-    void eachPodOfCassandraHasItsOwnName() {
+    void eachCassandraPodHasDnsName() {
         awaitReady(DEFAULT, "cassandra", "StatefulSet");
         String cluster = clusters(DEFAULT, "cassandra-statefulset").getFirst().cluster().value();
-        String name = name("cassandra", DEFAULT);
-        await().atMost(SETTLED).untilAsserted(() -> assertThat(addresses(name)).hasSize(3));
+        String name = hostname("cassandra", DEFAULT);
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(addresses(name)).hasSize(3));
         assertThat(addresses("cassandra-0." + cluster + "." + name))
                 .hasSize(1)
                 .isSubsetOf(addresses(name));
     }
 
     @Test
-    void whatNoPolicySelectsGoesNowhereAndSaysSo() {
-        await().atMost(SETTLED)
+    void unselectedObjectIsNotPropagatedAndGetsWarningEvent() {
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(federation.warnings(GUESTBOOK, "left-alone", "NotSelected"))
                                 .containsExactly(
@@ -257,7 +257,7 @@ class RealManifestsIT {
                                                 + " cluster: select it by a PlacementPolicy in"
                                                 + " namespace guestbook or a ClusterPlacementPolicy"
                                                 + " with apiVersion v1, kind ConfigMap"));
-        await().atMost(SETTLED)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(federation.warnings(DEFAULT, "fast", "NotSelected"))
                                 .containsExactly(
@@ -281,7 +281,7 @@ class RealManifestsIT {
     private static Placement awaitReady(Namespace namespace, String name, String kind) {
         String placement = name + "-" + kind.toLowerCase(Locale.ROOT);
         await(namespace + "/" + placement)
-                .atMost(SETTLED)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(federation.placement(namespace, placement))
                                 .isPresent()
@@ -295,11 +295,11 @@ class RealManifestsIT {
     }
 
     private static List<Document> workloads(List<Document> objects) {
-        return objects.stream().filter(o -> o.apiVersion().equals("apps/v1")).toList();
+        return objects.stream().filter(object -> object.apiVersion().equals("apps/v1")).toList();
     }
 
     private static List<Document> services(List<Document> objects) {
-        return objects.stream().filter(o -> o.kind().equals("Service")).toList();
+        return objects.stream().filter(object -> object.kind().equals("Service")).toList();
     }
 
     private static List<String> exports(List<Document> objects) {
@@ -314,7 +314,7 @@ class RealManifestsIT {
         return exports;
     }
 
-    private static String name(String service, Namespace namespace) {
+    private static String hostname(String service, Namespace namespace) {
         return service + "." + namespace + ".svc.clusterset.local";
     }
 
@@ -325,13 +325,13 @@ class RealManifestsIT {
     private static Optional<Document> find(
             SimulatedCluster member, ResourceType type, Namespace namespace, String name) {
         return member.store()
-                .get(new ResourceKey(type, namespace, name), ReadLevel.LOCAL)
+                .get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL)
                 .map(StoredObject::content);
     }
 
     private static List<Document> list(
             SimulatedCluster member, ResourceType type, Namespace namespace) {
-        return member.store().list(type, namespace, ReadLevel.LOCAL).items().stream()
+        return member.store().list(type, namespace, ReadConsistency.LOCAL).items().stream()
                 .map(StoredObject::content)
                 .toList();
     }

@@ -15,15 +15,15 @@ import java.nio.file.Path;
  */
 @Timeout(200)
 class WorkloadAffinityIT {
-    private static final int NETWORK = 47;
-    private static final String PLACES = "{.spec.clusters[*].cluster}";
+    private static final int NETWORK_OCTET = 47;
+    private static final String CLUSTERS_JSON_PATH = "{.spec.clusters[*].cluster}";
 
     @TempDir private static Path home;
-    private static FederationThroughKubectl federation;
+    private static KubectlFederation federation;
 
     @BeforeAll
     static void start() throws Exception {
-        federation = FederationThroughKubectl.start(3, NETWORK, home);
+        federation = KubectlFederation.start(3, NETWORK_OCTET, home);
     }
 
     @AfterAll
@@ -34,14 +34,14 @@ class WorkloadAffinityIT {
     }
 
     @Test
-    void aShopFollowsItsDatabaseAndABatchJobKeepsOutOfItsWay() throws Exception {
+    void shopFollowsItsDatabaseAndBatchJobAvoidsShop() throws Exception {
         federation.apply(
                 policy(
                         "shop",
                         "workloadAffinity: {required: [{labelSelector: {matchLabels: {app:"
                                 + " db}}}]}"));
         federation.apply(deployment("shop"));
-        federation.awaitThat(
+        federation.awaitPlacementField(
                 "shop",
                 "{.status.reason}",
                 "waits for a workload with app=db, of which none runs anywhere; refused by"
@@ -49,7 +49,7 @@ class WorkloadAffinityIT {
 
         federation.apply(policy("db", "clusterAffinity: {clusterNames: [gcp-london]}"));
         federation.apply(deployment("db"));
-        federation.awaitThat("shop", PLACES, "gcp-london");
+        federation.awaitPlacementField("shop", CLUSTERS_JSON_PATH, "gcp-london");
 
         federation.apply(
                 policy(
@@ -60,18 +60,18 @@ class WorkloadAffinityIT {
                             required: [{labelSelector: {matchLabels: {app: shop}}, topologyKey: provider}]\
                         """));
         federation.apply(deployment("batch"));
-        federation.awaitThat("batch", PLACES, "azure-virginia");
-        federation.awaitThat(
+        federation.awaitPlacementField("batch", CLUSTERS_JSON_PATH, "azure-virginia");
+        federation.awaitPlacementField(
                 "batch", "{.status.refusals}", "{\"affinity\":1,\"workload-anti-affinity\":1}");
 
         federation.apply(policy("db", "clusterAffinity: {clusterNames: [aws-frankfurt]}"));
-        federation.awaitThat("db", PLACES, "aws-frankfurt");
-        federation.awaitThat("shop", PLACES, "aws-frankfurt");
+        federation.awaitPlacementField("db", CLUSTERS_JSON_PATH, "aws-frankfurt");
+        federation.awaitPlacementField("shop", CLUSTERS_JSON_PATH, "aws-frankfurt");
     }
 
     @Test
-    void aTenantCannotKeepTheWorkloadsOfOthersAway() throws Exception {
-        Kubectl.Run run =
+    void rejectsAntiAffinityToOtherNamespacesInNamespacedPolicy() throws Exception {
+        IsolatedKubectl.Result result =
                 federation
                         .kubectl()
                         .apply(
@@ -81,8 +81,8 @@ class WorkloadAffinityIT {
                                         "workloadAntiAffinity: {required: [{labelSelector: {},"
                                                 + " namespaces: [\"*\"]}]}"));
 
-        assertThat(run.exit()).isEqualTo(1);
-        assertThat(run.err())
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err())
                 .isEqualTo(
                         "The PlacementPolicy \"greedy\" is invalid:"
                             + " spec.workloadAntiAffinity.required[0].namespaces: Invalid value: a"

@@ -11,7 +11,7 @@ class CorefileEditTest {
             ".:5353 {\n    # clusterset.local is not served\n    kubernetes cluster.local\n}\n";
 
     @Test
-    void addsOneBlockOnTheServersPortAndRemovesItWithoutATrace() {
+    void addsOneBlockOnServerPortAndRestoresOriginalOnRemoval() {
         String edited = forwarding(forwarding(COREFILE, "10.0.0.1:53"), "10.0.0.2:1053");
 
         assertThat(edited)
@@ -19,7 +19,7 @@ class CorefileEditTest {
                 .contains("forward . 10.0.0.2:1053")
                 .doesNotContain("10.0.0.1");
         assertThat(CorefileEdit.servesZoneAlready(edited)).isFalse();
-        assertThat(CorefileEdit.without(edited)).isEqualTo(COREFILE);
+        assertThat(CorefileEdit.withoutBlock(edited)).isEqualTo(COREFILE);
     }
 
     @Test
@@ -38,6 +38,6 @@ class CorefileEditTest {
     }
 
     private static String forwarding(String corefile, String resolver) {
-        return CorefileEdit.with(corefile, CorefileEdit.block(corefile, List.of(resolver)));
+        return CorefileEdit.withBlock(corefile, CorefileEdit.block(corefile, List.of(resolver)));
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
@@ -43,7 +43,7 @@ class JoinPlannerTest {
                             """));
 
     private final List<MemberCluster> members = new ArrayList<>();
-    private Optional<Installation> installed = Optional.empty();
+    private Optional<MemberInstallation> installed = Optional.empty();
 
     @Test
     void readsLocationAndNetworksFromTheNodes() {
@@ -78,7 +78,7 @@ class JoinPlannerTest {
 
     @Test
     void aSecondJoinKeepsTheSettingsOfTheFirst() {
-        Installation first =
+        MemberInstallation first =
                 plan(
                                 "--mode=Pull",
                                 "--image=mine:1",
@@ -86,7 +86,7 @@ class JoinPlannerTest {
                                 "--resolver=192.0.2.7",
                                 "--control-address=[fd00::1]:9443")
                         .installation(CONTROL);
-        installed = Optional.of(Installation.read(first.toConfigMap()));
+        installed = Optional.of(MemberInstallation.read(first.toConfigMap()));
         addMember("fra", "id", "region: chosen");
 
         assertThat(plan().installation(CONTROL)).isEqualTo(first);
@@ -99,7 +99,7 @@ class JoinPlannerTest {
 
     @ParameterizedTest
     @CsvSource({"lon, id, already the member lon", "fra, other, is another cluster"})
-    void refusesATakenClusterOrName(String member, String id, String error) {
+    void rejectsClusterOrNameThatIsAlreadyRegistered(String member, String id, String error) {
         addMember(member, id, "");
 
         assertThatThrownBy(this::plan).hasMessageContaining(error);
@@ -109,7 +109,7 @@ class JoinPlannerTest {
     void takesAClusterFromAnotherFederationOnlyWithAdopt() {
         installed =
                 Optional.of(
-                        new Installation(
+                        new MemberInstallation(
                                 NAME,
                                 "lost",
                                 ConnectionMode.Push,
@@ -120,7 +120,7 @@ class JoinPlannerTest {
                                 false));
 
         assertThatThrownBy(this::plan).hasMessageContaining("another federation");
-        assertThat(Adoption.isAllowedBy(plan("--adopt").memberCluster())).isTrue();
+        assertThat(WorkloadAdoption.isAllowedBy(plan("--adopt").memberCluster())).isTrue();
         assertThat(plan("--adopt").installation(CONTROL).resolvers())
                 .containsExactly("192.0.2.1:1053");
     }
@@ -132,7 +132,7 @@ class JoinPlannerTest {
         "--resolver, a b",
         "--control-address, https://10.0.0.1"
     })
-    void namesTheOptionThatIsWrong(String option, String value) {
+    void errorNamesInvalidOption(String option, String value) {
         JoinPlanner planner = plan(option, value);
 
         assertThatThrownBy(
@@ -162,7 +162,7 @@ class JoinPlannerTest {
         return new JoinPlanner(
                 NAME,
                 CommandLine.populateCommand(new JoinOptions(), options),
-                new JoinPlanner.Facts(
+                new JoinPlanner.ObservedState(
                         "id", "https://10.0.0.5:6443", NODES, installed, "ours", members));
     }
 }

@@ -3,7 +3,7 @@ package dev.portolan.daemon.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.MemoryStore;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.MembersRuntime;
@@ -14,7 +14,7 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
@@ -31,12 +31,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Checks which objects and values Portolan keeps or deletes in a member. */
 class OwnershipIT {
-    private static final Duration SOON = Duration.ofSeconds(40);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(40);
 
-    private final MemoryStore federation = new MemoryStore();
+    private final InMemoryStore federation = new InMemoryStore();
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private final ApiMember fra = new ApiMember("fra");
-    private MembersRuntime runtime = lead();
+    private final ApiOnlyMember fra = new ApiOnlyMember("fra");
+    private MembersRuntime runtime = startLeader();
 
     @BeforeEach
     void join() {
@@ -55,24 +55,24 @@ class OwnershipIT {
         ResourceType type = ResourceType.INGRESSES;
         place(type, "networking.k8s.io/v1", "Ingress", "'spec': {'ingressClassName': 'test'}");
         ResourceKey member = MemberCluster.key(new ClusterName("fra"));
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         AppliedTypes.read(
                                         MemberCluster.read(
                                                         federation
-                                                                .get(member, ReadLevel.LOCAL)
+                                                                .get(member, ReadConsistency.LOCAL)
                                                                 .orElseThrow()
                                                                 .content())
                                                 .status())
                                 .contains(type));
         runtime.close();
         delete(type);
-        runtime = lead();
-        await().atMost(SOON).until(() -> fra.find(type, "shop", "web").isEmpty());
+        runtime = startLeader();
+        await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
     }
 
     @Test
-    void theOwnerOfClaimsIsDeletedOnlyWithItsTemplate() {
+    void statefulSetThatOwnsClaimsIsScaledToZeroUntilItsTemplateIsDeleted() {
         ResourceType type = ResourceType.STATEFUL_SETS;
         place(
                 type,
@@ -85,21 +85,21 @@ class OwnershipIT {
                     'spec': {'containers': [{'name': 'main', 'image': 'db'}]}}}
                 """);
         delete(ResourceType.PLACEMENTS);
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         fra.find(type, "shop", "web").orElseThrow().at("spec", "replicas").asInt(1)
                                 == 0);
         delete(type);
-        await().atMost(SOON).until(() -> fra.find(type, "shop", "web").isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
     }
 
     @Test
-    void aLabelledNamespaceKeepsTheMembersOwnValue() {
+    void reportsConflictWithNamespaceLabelSetInMember() {
         fra.put(ResourceType.NAMESPACES, namespace("'enforce': 'restricted'"));
-        ApiMember.put(federation, ResourceType.NAMESPACES, namespace("'team': 'a'"));
+        ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace("'team': 'a'"));
         place(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", "'data': {'a': 'b'}");
-        ApiMember.put(federation, ResourceType.NAMESPACES, namespace("'enforce': 'privileged'"));
-        await().atMost(SOON)
+        ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace("'enforce': 'privileged'"));
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(events)
                                 .anySatisfy(event ->
@@ -109,7 +109,7 @@ class OwnershipIT {
                                                         "portolan.dev/adopt")));
     }
 
-    private MembersRuntime lead() {
+    private MembersRuntime startLeader() {
         return MembersRuntime.start(
                 federation,
                 Leadership.always(new Term(3)),
@@ -122,8 +122,8 @@ class OwnershipIT {
     private void place(ResourceType type, String apiVersion, String kind, String fields) {
         String typeMeta = "'apiVersion': '%s', 'kind': '%s'".formatted(apiVersion, kind);
         String metadata = "'metadata': {'namespace': 'shop', 'name': 'web'}";
-        ApiMember.put(federation, type, json("{%s, %s, %s}".formatted(typeMeta, metadata, fields)));
-        ApiMember.put(
+        ApiOnlyMember.put(federation, type, json("{%s, %s, %s}".formatted(typeMeta, metadata, fields)));
+        ApiOnlyMember.put(
                 federation,
                 ResourceType.PLACEMENTS,
                 json(
@@ -133,18 +133,18 @@ class OwnershipIT {
                                   'clusters': [{'cluster': 'fra', 'replicas': 1}]}}
                         """
                                 .formatted(metadata, typeMeta)));
-        await().atMost(SOON).until(() -> fra.find(type, "shop", "web").isPresent());
+        await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isPresent());
     }
 
     private void delete(ResourceType type) {
         var key = new ResourceKey(type, Namespace.of("shop"), "web");
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         federation.write(
                                         Write.delete(
                                                 key,
                                                 federation
-                                                        .get(key, ReadLevel.LOCAL)
+                                                        .get(key, ReadConsistency.LOCAL)
                                                         .orElseThrow()
                                                         .revision()))
                                 instanceof WriteOutcome.Written);

@@ -5,16 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.ComponentLifecycle;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.members.connect.MemberApi;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
@@ -24,7 +24,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,13 +49,13 @@ import java.util.concurrent.FutureTask;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PullAgentIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final ClusterName NAME = new ClusterName("edge");
     private static final Namespace DEFAULT = Namespace.of("default");
 
-    private final Lifecycle parts = new Lifecycle();
-    private final MemberClients clients = parts.add("clients", new MemberClients(SOON));
-    private final ApiMember member = parts.add("member", new ApiMember("edge"));
+    private final ComponentLifecycle lifecycle = new ComponentLifecycle();
+    private final MemberClientFactory clients = lifecycle.add("clients", new MemberClientFactory(AWAIT_TIMEOUT));
+    private final ApiOnlyMember member = lifecycle.add("member", new ApiOnlyMember("edge"));
     private volatile Duration agentClockOffset = Duration.ZERO;
     private TestFederation federation;
     private PortolanNode node;
@@ -63,9 +63,9 @@ class PullAgentIT {
     @BeforeAll
     void join() throws Exception {
         federation =
-                parts.add(
+                lifecycle.add(
                         "federation",
-                        TestFederation.start(FleetPlan.demo().first(1).onFreePorts(97), 1));
+                        TestFederation.start(SimulatedFleetSpec.demo().first(1).onFreePorts(97), 1));
         node = federation.nodes().getFirst();
         member.put(
                 ResourceType.NAMESPACES,
@@ -74,15 +74,15 @@ class PullAgentIT {
                                 "{apiVersion: v1, kind: Namespace, metadata: {name:"
                                         + " portolan-system}}")
                         .getFirst());
-        MemberConnection own = connect(member.url(), member.credentials());
+        MemberConnection memberConnection = connect(member.url(), member.credentials());
         for (Document secret :
                 List.of(
                         register("edge").memberSecret(),
-                        SecretKeys.create(systemSecret("portolan-agent"), Map.of()))) {
-            own.api()
-                    .require(
+                        SecretData.create(systemSecret("portolan-agent"), Map.of()))) {
+            memberConnection.api()
+                    .requireSuccess(
                             "create",
-                            own.api()
+                            memberConnection.api()
                                     .send(
                                             "POST",
                                             "api/v1/namespaces/portolan-system/secrets",
@@ -94,32 +94,32 @@ class PullAgentIT {
                         List.of(URI.create("https://127.0.0.1:1"), URI.create(node.api().url())),
                         node.authority().certificatePem(),
                         URI.create(member.url()),
-                        member.credentials().authority().orElseThrow());
+                        member.credentials().caCertificate().orElseThrow());
         var agent =
                 new FutureTask<>(() -> {
                     new PullAgent(
-                                    own,
+                                    memberConnection,
                                     options,
                                     clients.vertx(),
                                     () -> Instant.now().plus(agentClockOffset))
                             .run();
                     return true;
                 });
-        parts.add("agent", Thread.startVirtualThread(agent)::interrupt);
-        await().atMost(SOON)
+        lifecycle.add("agent", Thread.startVirtualThread(agent)::interrupt);
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> new MemberRegistry(federation.client()).require(NAME).isReady());
     }
 
     @AfterAll
     void stop() {
-        parts.close();
+        lifecycle.close();
     }
 
     @Test
-    void aLargeObjectPassesTheTunnelAndItsStatusReturns() {
-        byte[] noise = new byte[100_000];
-        new Random(1).nextBytes(noise);
-        String value = HexFormat.of().formatHex(noise);
+    void propagatesLargeObjectThroughTunnelAndCollectsStatus() {
+        byte[] randomBytes = new byte[100_000];
+        new Random(1).nextBytes(randomBytes);
+        String value = HexFormat.of().formatHex(randomBytes);
         federation.apply(
                 DEFAULT,
                 """
@@ -132,7 +132,7 @@ class PullAgentIT {
                 """
                         .formatted(value));
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         federation.placement(DEFAULT, "large-configmap").stream()
                                 .flatMap(placement -> placement.status().clusters().stream())
@@ -147,13 +147,13 @@ class PullAgentIT {
     }
 
     @Test
-    void theAgentsCertificateOpensNeitherTheApiNorAnotherMembersTunnel() {
+    void agentCertificateGrantsNoAccessToApiOrOtherTunnels() {
         register("other");
         var certificate =
                 new MemberCredentials.ClientCertificate(
-                        identity("certificate"),
+                        agentSecretValue("certificate"),
                         "-----BEGIN PRIVATE KEY-----\n"
-                                + identity("private-key")
+                                + agentSecretValue("private-key")
                                 + "\n-----END PRIVATE KEY-----\n");
 
         assertThat(
@@ -175,7 +175,7 @@ class PullAgentIT {
     }
 
     @Test
-    void strangersGetNoTunnelAndTheirRequestsAreBounded() throws IOException {
+    void anonymousClientGetsNoTunnelAndHasRequestSizeLimit() throws IOException {
         String path = "portolan/v1/agents/edge/";
 
         assertThat(controlApi(Optional.empty()).get(path + "tunnel").code()).isEqualTo(403);
@@ -189,7 +189,7 @@ class PullAgentIT {
                                 .code())
                 .isEqualTo(400);
         try (Socket socket =
-                Pem.trusting("the authority", node.authority().certificatePem())
+                Pem.sslContextTrusting("the authority", node.authority().certificatePem())
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), node.api().port())) {
             socket.getOutputStream()
@@ -207,11 +207,11 @@ class PullAgentIT {
 
     @Test
     void theAgentRenewsItsCertificate() {
-        String before = identity("certificate");
+        String before = agentSecretValue("certificate");
 
         agentClockOffset = Duration.ofHours(9);
 
-        await().atMost(SOON).until(() -> !identity("certificate").equals(before));
+        await().atMost(AWAIT_TIMEOUT).until(() -> !agentSecretValue("certificate").equals(before));
     }
 
     private JoinToken register(String name) {
@@ -231,8 +231,8 @@ class PullAgentIT {
                 .issueJoinToken(systemSecret(name), Duration.ofMinutes(5));
     }
 
-    private String identity(String key) {
-        return new SecretKeys(
+    private String agentSecretValue(String key) {
+        return new SecretData(
                         member.find(ResourceType.SECRETS, "portolan-system", "portolan-agent")
                                 .orElseThrow())
                 .value(key)
@@ -250,7 +250,7 @@ class PullAgentIT {
     }
 
     private MemberConnection connect(String url, MemberCredentials credentials) {
-        return parts.add(url, new MemberConnection(NAME, clients.open(url, credentials), SOON));
+        return lifecycle.add(url, new MemberConnection(NAME, clients.open(url, credentials), AWAIT_TIMEOUT));
     }
 
     private static ResourceKey systemSecret(String name) {

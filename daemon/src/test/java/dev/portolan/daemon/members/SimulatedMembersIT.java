@@ -3,8 +3,8 @@ package dev.portolan.daemon.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.MemoryStore;
-import dev.portolan.daemon.demo.AgentProgram;
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.daemon.demo.MemberAgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.MembersRuntime;
@@ -18,11 +18,11 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
-import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
 
@@ -51,16 +51,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Timeout(120)
 class SimulatedMembersIT {
-    private static final Duration SOON = Duration.ofSeconds(30);
-    private static final AtomicInteger NETWORK = new AtomicInteger(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final AtomicInteger NEXT_NETWORK_OCTET = new AtomicInteger(90);
     private static final ClusterName FRANKFURT = new ClusterName("aws-frankfurt");
     private static final ClusterName LONDON = new ClusterName("gcp-london");
     private static final ClusterName VIRGINIA = new ClusterName("azure-virginia");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Vertx vertx = Vertx.vertx();
-    private final MemoryStore federation = new MemoryStore();
+    private final InMemoryStore federation = new InMemoryStore();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private SimulatedFleet fleet;
     private MembersRuntime runtime;
@@ -69,26 +69,26 @@ class SimulatedMembersIT {
     void start() throws InterruptedException {
         fleet =
                 SimulatedFleet.start(
-                        FleetPlan.demo().first(3).onFreePorts(NETWORK.getAndIncrement()),
-                        folder,
+                        SimulatedFleetSpec.demo().first(3).onFreePorts(NEXT_NETWORK_OCTET.getAndIncrement()),
+                        directory,
                         vertx,
                         InstantSource.system(),
                         new SecureRandom());
         for (SimulatedCluster member : fleet.members()) {
             join(member);
-            member.install(new AgentProgram(InstantSource.system()));
+            member.install(new MemberAgentProgram(InstantSource.system()));
         }
         runtime =
                 MembersRuntime.start(
                         federation,
                         Leadership.always(new Term(1)),
-                        (about, severity, reason, message) ->
-                                events.add(about.key().name() + " " + reason + ": " + message),
+                        (object, severity, reason, message) ->
+                                events.add(object.key().name() + " " + reason + ": " + message),
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),
                         InstantSource.system());
-        await().atMost(SOON)
-                .until(() -> fleet.members().stream().allMatch(m -> cluster(m.name()).isReady()));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> fleet.members().stream().allMatch(joined -> cluster(joined.name()).isReady()));
     }
 
     @AfterEach
@@ -100,98 +100,98 @@ class SimulatedMembersIT {
     }
 
     @Test
-    void knowsWhatEachMemberHoldsAndHowFarApartTheyAre() {
-        await().atMost(SOON)
+    void collectsInventoryAndLatencyOfMembers() {
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
-                        between(FRANKFURT, VIRGINIA).isPresent()
-                                && between(VIRGINIA, LONDON).isPresent());
-        double table = fleet.network().roundTrip(FRANKFURT, VIRGINIA);
-        assertThat(between(FRANKFURT, VIRGINIA).orElseThrow()).isBetween(table - 1, table + 60);
+                        measuredRoundTrip(FRANKFURT, VIRGINIA).isPresent()
+                                && measuredRoundTrip(VIRGINIA, LONDON).isPresent());
+        double simulatedMillis = fleet.network().roundTripMillis(FRANKFURT, VIRGINIA);
+        assertThat(measuredRoundTrip(FRANKFURT, VIRGINIA).orElseThrow()).isBetween(simulatedMillis - 1, simulatedMillis + 60);
         MemberCluster.Status status = cluster(FRANKFURT).status();
         assertThat(status.nodeShapes()).isNotEmpty();
         assertThat(status.storage()).isNotEmpty();
         assertThat(status.heartbeat()).isPresent();
         assertThat(status.apis()).contains("apps/v1/StatefulSet", "storage.k8s.io/v1/StorageClass");
 
-        fleet.network().setRoundTrip(FRANKFURT, VIRGINIA, table + 150);
-        await().atMost(SOON).until(() -> between(FRANKFURT, VIRGINIA).orElse(0) > table + 140);
+        fleet.network().setRoundTrip(FRANKFURT, VIRGINIA, simulatedMillis + 150);
+        await().atMost(AWAIT_TIMEOUT).until(() -> measuredRoundTrip(FRANKFURT, VIRGINIA).orElse(0) > simulatedMillis + 140);
     }
 
     @Test
-    void runsAMoveWithoutEverHavingFewerReadyReplicasThanAsked() {
+    void movesWorkloadWithoutDroppingBelowDesiredReplicas() {
         put(ResourceType.DEPLOYMENTS, deployment());
         put(ResourceType.SERVICES, service());
         place("{\"cluster\": \"aws-frankfurt\", \"replicas\": 3}");
-        await().atMost(SOON).until(() -> template().at("status", "readyReplicas").asInt() == 3);
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> template().at("status", "observedGeneration").asInt() == 1);
-        await().atMost(SOON).until(() -> readyEndpoints(FRANKFURT) == 3);
+        await().atMost(AWAIT_TIMEOUT).until(() -> readyEndpoints(FRANKFURT) == 3);
         assertThat(placement().status().clusters().getFirst().observed().cpu().value())
                 .isEqualTo(600);
         assertThat(cluster(FRANKFURT).status().foreign().cpu().value()).isZero();
 
         place("{\"cluster\": \"gcp-london\", \"replicas\": 3}");
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> {
-                    assertThat(ready(FRANKFURT) + ready(LONDON)).isGreaterThanOrEqualTo(3);
-                    return live(FRANKFURT).isEmpty();
+                    assertThat(readyReplicas(FRANKFURT) + readyReplicas(LONDON)).isGreaterThanOrEqualTo(3);
+                    return deploymentIn(FRANKFURT).isEmpty();
                 });
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> readyEndpoints(LONDON) == 3 && readyEndpoints(FRANKFURT) == 0);
-        await().atMost(SOON).until(() -> healthy().map(Condition::isTrue).orElse(false));
+        await().atMost(AWAIT_TIMEOUT).until(() -> healthyCondition().map(Condition::isTrue).orElse(false));
     }
 
     @Test
-    void noticesAPausedMemberAndItsReturn() throws InterruptedException {
+    void detectsPausedMemberAndItsRecovery() throws InterruptedException {
         put(ResourceType.DEPLOYMENTS, deployment());
         place("{\"cluster\": \"aws-frankfurt\", \"replicas\": 3}");
-        await().atMost(SOON).until(() -> template().at("status", "readyReplicas").asInt() == 3);
-        long paused = System.nanoTime();
+        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        long pausedAtNanos = System.nanoTime();
         fleet.member(FRANKFURT).pause();
-        await().atMost(SOON).until(() -> !cluster(FRANKFURT).isReady());
-        assertThat(Duration.ofNanos(System.nanoTime() - paused)).isLessThan(Duration.ofSeconds(10));
-        await().atMost(SOON).until(() -> !template().has("status", "readyReplicas"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> !cluster(FRANKFURT).isReady());
+        assertThat(Duration.ofNanos(System.nanoTime() - pausedAtNanos)).isLessThan(Duration.ofSeconds(10));
+        await().atMost(AWAIT_TIMEOUT).until(() -> !template().has("status", "readyReplicas"));
         assertThat(events).anyMatch(event -> event.startsWith("aws-frankfurt Unreachable"));
         fleet.member(FRANKFURT).resume();
-        await().atMost(SOON).until(() -> cluster(FRANKFURT).isReady());
-        await().atMost(SOON).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT).until(() -> cluster(FRANKFURT).isReady());
+        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
     }
 
     @Test
-    void aMemberThatLostItsPowerComesBackWithWhatItShouldHave() throws InterruptedException {
+    void restartedMemberReceivesWorkloadPlacedDuringOutage() throws InterruptedException {
         fleet.member(LONDON).kill();
-        await().atMost(SOON).until(() -> !cluster(LONDON).isReady());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !cluster(LONDON).isReady());
         put(ResourceType.DEPLOYMENTS, deployment());
         place("{\"cluster\": \"gcp-london\", \"replicas\": 3}");
         fleet.member(LONDON).restart();
-        await().atMost(SOON).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
         assertThat(cluster(LONDON).isReady()).isTrue();
     }
 
-    private OptionalDouble between(ClusterName from, ClusterName to) {
+    private OptionalDouble measuredRoundTrip(ClusterName from, ClusterName to) {
         Double millis = LatencyMatrix.of(List.of(cluster(from))).millis().get(from).get(to);
         return millis == null ? OptionalDouble.empty() : OptionalDouble.of(millis);
     }
 
-    private int ready(ClusterName member) {
-        return live(member).map(found -> found.at("status", "readyReplicas").asInt()).orElse(0);
+    private int readyReplicas(ClusterName member) {
+        return deploymentIn(member).map(stored -> stored.at("status", "readyReplicas").asInt()).orElse(0);
     }
 
-    private Optional<Document> live(ClusterName member) {
+    private Optional<Document> deploymentIn(ClusterName member) {
         return fleet.member(member)
                 .store()
-                .get(web(ResourceType.DEPLOYMENTS), ReadLevel.LOCAL)
-                .map(found -> found.content());
+                .get(webKey(ResourceType.DEPLOYMENTS), ReadConsistency.LOCAL)
+                .map(stored -> stored.content());
     }
 
     private long readyEndpoints(ClusterName member) {
         return federation
-                .get(MemberService.key(Namespace.of("shop"), "web", member), ReadLevel.LOCAL)
-                .map(found -> MemberService.read(found.content()).spec().readyEndpoints())
+                .get(MemberService.key(Namespace.of("shop"), "web", member), ReadConsistency.LOCAL)
+                .map(stored -> MemberService.read(stored.content()).spec().readyEndpoints())
                 .orElse(0);
     }
 
-    private Optional<Condition> healthy() {
+    private Optional<Condition> healthyCondition() {
         return placement().status().conditions().stream()
                 .filter(condition -> condition.type().equals(Placement.HEALTHY))
                 .findFirst();
@@ -199,27 +199,27 @@ class SimulatedMembersIT {
 
     private MemberCluster cluster(ClusterName name) {
         return MemberCluster.read(
-                federation.get(MemberCluster.key(name), ReadLevel.LOCAL).orElseThrow().content());
+                federation.get(MemberCluster.key(name), ReadConsistency.LOCAL).orElseThrow().content());
     }
 
     private Placement placement() {
         var key = new ResourceKey(ResourceType.PLACEMENTS, Namespace.of("shop"), "web-deployment");
-        return Placement.read(federation.get(key, ReadLevel.LOCAL).orElseThrow().content());
+        return Placement.read(federation.get(key, ReadConsistency.LOCAL).orElseThrow().content());
     }
 
     private Document template() {
         return federation
-                .get(web(ResourceType.DEPLOYMENTS), ReadLevel.LOCAL)
+                .get(webKey(ResourceType.DEPLOYMENTS), ReadConsistency.LOCAL)
                 .orElseThrow()
                 .content();
     }
 
-    private static ResourceKey web(ResourceType type) {
+    private static ResourceKey webKey(ResourceType type) {
         return new ResourceKey(type, Namespace.of("shop"), "web");
     }
 
     private void put(ResourceType type, Document object) {
-        ApiMember.put(federation, type, object);
+        ApiOnlyMember.put(federation, type, object);
     }
 
     private void place(String clusters) {
@@ -266,7 +266,7 @@ class SimulatedMembersIT {
         secret.withObject("/data")
                 .put("token", base64(member.adminToken()))
                 .put("ca.crt", base64(member.caCertificate()));
-        put(ResourceType.SECRETS, Document.owning(secret));
+        put(ResourceType.SECRETS, Document.wrap(secret));
         put(
                 ResourceType.MEMBER_CLUSTERS,
                 Document.parse(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 
 import io.vertx.core.net.impl.ConnectionBase;
 
@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 class MemberConnectionLogFilterTest {
     @Test
-    void dropsOnlyTheConnectionErrorsOfMemberClients(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("log");
+    void dropsOnlyTheConnectionErrorsOfMemberClients(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("log");
         var logs = new LoggerContext();
         logs.setMDCAdapter(MDC.getMDCAdapter());
         logs.putProperty("portolan.log.to", "FILE");
@@ -29,11 +29,11 @@ class MemberConnectionLogFilterTest {
         var configurator = new JoranConfigurator();
         configurator.setContext(logs);
         configurator.doConfigure("src/main/resources/logback.xml");
-        try (var clients = new MemberClients(Duration.ofSeconds(1))) {
+        try (var clients = new MemberClientFactory(Duration.ofSeconds(1))) {
             CompletableFuture.runAsync(
                             () -> {
                                 logs.getLogger(ConnectionBase.class).error("member connection");
-                                logs.getLogger(MemberClients.class).error("other logger");
+                                logs.getLogger(MemberClientFactory.class).error("other logger");
                             },
                             task -> clients.vertx().runOnContext(_ -> task.run()))
                     .get(1, TimeUnit.MINUTES);

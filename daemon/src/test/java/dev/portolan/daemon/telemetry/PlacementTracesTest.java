@@ -44,7 +44,7 @@ final class PlacementTracesTest {
                     """);
 
     @Test
-    void sendsWhereAWorkloadWentAndWhy() throws Exception {
+    void exportsSpanWithPlacementVerdictsAndOutcome() throws Exception {
         List<String> received = new CopyOnWriteArrayList<>();
         HttpServer collector =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -60,7 +60,7 @@ final class PlacementTracesTest {
                 });
         collector.start();
         URI url = URI.create("http://127.0.0.1:" + collector.getAddress().getPort() + "/v1/traces");
-        PlanCommitter.Outcome refused = new PlanCommitter.Stale("the workload has changed");
+        PlanCommitter.Outcome stale = new PlanCommitter.Stale("the workload has changed");
         PlanCommitter.Commit commit =
                 new PlanCommitter.Commit(
                         new ResourceKey(
@@ -72,8 +72,8 @@ final class PlacementTracesTest {
                         new Term(1));
         assertThat(Placement.read(PLACEMENT).status().verdicts()).hasSize(2);
         try {
-            try (PlacementTraces traces = PlacementTraces.to(url, "portolan-1")) {
-                assertThat(traces.tracing(any -> refused).commit(commit)).isEqualTo(refused);
+            try (PlacementTraces traces = PlacementTraces.exportingTo(url, "portolan-1")) {
+                assertThat(traces.traced(ignored -> stale).commit(commit)).isEqualTo(stale);
             }
             await().untilAsserted(() ->
                     assertThat(String.join("", received))

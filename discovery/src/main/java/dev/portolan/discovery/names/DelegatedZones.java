@@ -20,41 +20,41 @@ final class DelegatedZones {
  */
     private static final List<String> RESERVED = List.of("clusterset.local", "cluster.local");
 
-    private final Map<String, Set<String>> namespaces = new HashMap<>();
-    private final Set<String> aboveZones = new HashSet<>();
+    private final Map<String, Set<String>> namespacesByZone = new HashMap<>();
+    private final Set<String> zoneAncestors = new HashSet<>();
 
     DelegatedZones(Collection<ZoneDelegation> delegations) {
         for (ZoneDelegation delegation : delegations) {
-            namespaces
+            namespacesByZone
                     .computeIfAbsent(delegation.spec().zone(), _ -> new HashSet<>())
                     .addAll(delegation.spec().namespaces());
-            addAncestors(delegation.spec().zone(), aboveZones);
+            addAncestors(delegation.spec().zone(), zoneAncestors);
         }
-        RESERVED.forEach(zone -> addAncestors(zone, aboveZones));
+        RESERVED.forEach(zone -> addAncestors(zone, zoneAncestors));
     }
 
     /** Returns true if a delegated zone begins at or below the name. */
     boolean leadsToZone(String name) {
-        return namespaces.containsKey(name) || aboveZones.contains(name);
+        return namespacesByZone.containsKey(name) || zoneAncestors.contains(name);
     }
 
     /** Returns the reason why the delegations forbid a claim, or empty if they allow it. */
-    Optional<String> objection(NameClaim claim) {
+    Optional<String> denialReason(NameClaim claim) {
         String name = claim.name();
         String namespace = claim.source().namespace().name();
         if (RESERVED.stream().anyMatch(zone -> name.equals(zone) || name.endsWith("." + zone))) {
             return Optional.of(name + " is reserved for service discovery; use a ServiceExport");
         }
         String zone = zoneOf(name);
-        Set<String> allowed = namespaces.getOrDefault(zone, Set.of());
+        Set<String> allowed = namespacesByZone.getOrDefault(zone, Set.of());
         boolean isOpen = allowed.contains(ZoneDelegation.ALL_NAMESPACES);
         if (!isOpen && !allowed.contains(namespace)) {
             return Optional.of(
                     "%s is not delegated to namespace %s; ask an administrator for a ZoneDelegation"
                             .formatted(name, namespace));
         }
-        boolean isCut = claim.provides("NS") || claim.provides("DNAME");
-        if (isCut && aboveZones.contains(name)) {
+        boolean redirectsSubtree = claim.provides("NS") || claim.provides("DNAME");
+        if (redirectsSubtree && zoneAncestors.contains(name)) {
             return Optional.of(
                     "an NS or DNAME record at %s would hide a delegated zone below it; use another name"
                             .formatted(name));
@@ -65,7 +65,7 @@ final class DelegatedZones {
                     "%s yields a certificate for all of %s, which namespaces share; ask an administrator to delegate it as a zone"
                             .formatted(name, zone));
         }
-        if (isShared && (name.equals("*." + zone) || (isCut && name.equals(zone)))) {
+        if (isShared && (name.equals("*." + zone) || (redirectsSubtree && name.equals(zone)))) {
             return Optional.of(
                     "%s would cover all of %s, which namespaces share; use a name further down"
                             .formatted(name, zone));
@@ -88,7 +88,7 @@ final class DelegatedZones {
     /** Returns the longest delegated zone that contains the name, or the empty string. */
     private String zoneOf(String name) {
         String zone = name;
-        while (!zone.isEmpty() && !namespaces.containsKey(zone)) {
+        while (!zone.isEmpty() && !namespacesByZone.containsKey(zone)) {
             zone = parentOf(zone);
         }
         return zone;

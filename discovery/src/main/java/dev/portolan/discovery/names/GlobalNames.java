@@ -29,8 +29,8 @@ public final class GlobalNames {
  */
     public static final int MAX_REFUSALS = 10;
 
-    private static final Size PER_NAME = new Size(256, 32_768);
-    private static final Size PER_NAMESPACE = new Size(5_000, 1_000_000);
+    private static final Size MAX_PER_NAME = new Size(256, 32_768);
+    private static final Size MAX_PER_NAMESPACE = new Size(5_000, 1_000_000);
     private static final int MAX_NAME_LENGTH = 253;
 
     /** Each label can cost an empty non-terminal. A name in ip6.arpa has 34. */
@@ -114,19 +114,19 @@ public final class GlobalNames {
      * namespace's limit, and later take the name from a newer owner.
      */
     private void add(NameClaim claim, Function<String, Namespace> ownerOf) {
-        malformation(claim)
+        checkSyntax(claim)
                 .or(() ->
-                        zones.objection(claim).map(why -> claim.refusal(Reason.NotDelegated, why)))
-                .or(() -> foreignOwner(claim, ownerOf))
-                .or(() -> excess(claim))
-                .or(() -> clash(claim))
+                        zones.denialReason(claim).map(message -> claim.refusal(Reason.NotDelegated, message)))
+                .or(() -> checkOwner(claim, ownerOf))
+                .or(() -> checkLimits(claim))
+                .or(() -> checkConflicts(claim))
                 .ifPresentOrElse(refusal -> refuse(claim.source(), refusal), () -> accept(claim));
     }
 
     void refuse(ResourceKey key, NameRefusal refusal) {
-        List<NameRefusal> known = refusals.computeIfAbsent(key, _ -> new ArrayList<>());
-        if (known.size() < MAX_REFUSALS) {
-            known.add(refusal);
+        List<NameRefusal> recorded = refusals.computeIfAbsent(key, _ -> new ArrayList<>());
+        if (recorded.size() < MAX_REFUSALS) {
+            recorded.add(refusal);
         }
     }
 
@@ -138,7 +138,7 @@ public final class GlobalNames {
     }
 
     /** An escaped dot would put a name into another zone than its text suggests. */
-    private static Optional<NameRefusal> malformation(NameClaim claim) {
+    private static Optional<NameRefusal> checkSyntax(NameClaim claim) {
         String name = claim.name();
         return name.length() > MAX_NAME_LENGTH
                         || name.contains("\\.")
@@ -151,7 +151,7 @@ public final class GlobalNames {
                 : Optional.empty();
     }
 
-    private Optional<NameRefusal> foreignOwner(
+    private Optional<NameRefusal> checkOwner(
             NameClaim claim, Function<String, Namespace> ownerOf) {
         String branch = zones.branchOf(claim.name());
         Namespace owner = ownerOf.apply(branch);
@@ -164,20 +164,20 @@ public final class GlobalNames {
                                         .formatted(claim.name(), owner, branch)));
     }
 
-    private Optional<NameRefusal> excess(NameClaim claim) {
-        Size ofName =
+    private Optional<NameRefusal> checkLimits(NameClaim claim) {
+        Size nameSize =
                 claimsAt(claim.name()).stream()
                         .map(NameClaim::size)
                         .reduce(claim.size(), Size::plus);
-        if (ofName.exceeds(PER_NAME)) {
-            return Optional.of(overLimit(claim, claim.name(), PER_NAME));
+        if (nameSize.exceeds(MAX_PER_NAME)) {
+            return Optional.of(overLimit(claim, claim.name(), MAX_PER_NAME));
         }
         Namespace namespace = claim.source().namespace();
         return namespaceSizes
                         .getOrDefault(namespace, Size.ZERO)
                         .plus(claim.size())
-                        .exceeds(PER_NAMESPACE)
-                ? Optional.of(overLimit(claim, "namespace " + namespace, PER_NAMESPACE))
+                        .exceeds(MAX_PER_NAMESPACE)
+                ? Optional.of(overLimit(claim, "namespace " + namespace, MAX_PER_NAMESPACE))
                 : Optional.empty();
     }
 
@@ -188,9 +188,9 @@ public final class GlobalNames {
                         .formatted(subject, limit.records(), limit.characters()));
     }
 
-    private Optional<NameRefusal> clash(NameClaim claim) {
+    private Optional<NameRefusal> checkConflicts(NameClaim claim) {
         for (NameClaim other : claimsAt(claim.name())) {
-            Optional<String> rule = exclusion(claim, other).or(() -> exclusion(other, claim));
+            Optional<String> rule = violatedRule(claim, other).or(() -> violatedRule(other, claim));
             if (rule.isPresent()) {
                 return Optional.of(
                         claim.refusal(
@@ -211,21 +211,21 @@ public final class GlobalNames {
      * Returns the rule by which one claim excludes another at its name (RFC 2181 §10.1, RFC 6672
      * §2.3).
      */
-    private static Optional<String> exclusion(NameClaim one, NameClaim other) {
-        if (one.provides("CNAME") && !areAlternatives(one, other)) {
+    private static Optional<String> violatedRule(NameClaim claim, NameClaim other) {
+        if (claim.provides("CNAME") && !areAlternatives(claim, other)) {
             return Optional.of("a CNAME must be the only record of its name");
         }
-        if (one.provides("DNAME") && (other.provides("DNAME") || other.provides("NS"))) {
+        if (claim.provides("DNAME") && (other.provides("DNAME") || other.provides("NS"))) {
             return Optional.of("a DNAME excludes NS and other DNAME records");
         }
-        if (one instanceof NameClaim.OfService && (other.provides("A") || other.provides("AAAA"))) {
+        if (claim instanceof NameClaim.OfService && (other.provides("A") || other.provides("AAAA"))) {
             return Optional.of("a GlobalName must be the only source of addresses for its name");
         }
         return Optional.empty();
     }
 
-    private static boolean areAlternatives(NameClaim one, NameClaim other) {
-        return one instanceof NameClaim.OfRecords first
+    private static boolean areAlternatives(NameClaim claim, NameClaim other) {
+        return claim instanceof NameClaim.OfRecords first
                 && other instanceof NameClaim.OfRecords second
                 && second.provides(first.endpoint().recordType())
                 && !first.endpoint().setIdentifier().equals(second.endpoint().setIdentifier());

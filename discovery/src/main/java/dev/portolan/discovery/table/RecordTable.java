@@ -11,30 +11,30 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * An immutable hash table of binary records, each of which starts with its key. No key may be a prefix of another. {@link TableBuilder} creates new versions that share unchanged pages.
+ * An immutable hash table of binary records, each of which starts with its key. No key may be a prefix of another. {@link RecordTableBuilder} creates new versions that share unchanged pages.
  */
 public final class RecordTable {
-    public static final RecordTable EMPTY = new TableBuilder().build();
+    public static final RecordTable EMPTY = new RecordTableBuilder().build();
 
     static final int SEGMENT_BITS = 8;
-    static final int SEGMENT = 1 << SEGMENT_BITS;
+    static final int PAGES_PER_SEGMENT = 1 << SEGMENT_BITS;
 
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /**
- * The pages, in segments of {@link #SEGMENT}, so that an update copies few references.
+ * The pages, in segments of {@link #PAGES_PER_SEGMENT}, so that an update copies few references.
  */
     private final byte[][][] segments;
 
-    private final int pages;
+    private final int pageCount;
     private final int size;
     private final long seed;
 
-    RecordTable(byte[][][] segments, int pages, int size, long seed) {
+    RecordTable(byte[][][] segments, int pageCount, int size, long seed) {
         this.seed = seed;
         this.segments = segments;
-        this.pages = pages;
+        this.pageCount = pageCount;
         this.size = size;
     }
 
@@ -45,25 +45,25 @@ public final class RecordTable {
     /**
  * Returns a reader positioned after the key of the matching record, or null if there is none.
  */
-    public @Nullable RecordReader find(byte[] key) {
+    public @Nullable PackedRecordReader find(byte[] key) {
         int hash = hash(key, seed);
-        byte[] page = page(pageOf(hash, pages));
-        int index = Page.find(page, hash, key);
+        byte[] page = page(pageOf(hash, pageCount));
+        int index = RecordPage.find(page, hash, key);
         return index < 0
                 ? null
-                : new RecordReader(
-                        page, Page.start(page, index) + key.length, Page.end(page, index));
+                : new PackedRecordReader(
+                        page, RecordPage.start(page, index) + key.length, RecordPage.end(page, index));
     }
 
     /**
  * Returns the whole records whose keys have this hash. More than one is rare.
  */
-    public List<RecordReader> withHash(int hash) {
-        byte[] page = page(pageOf(hash, pages));
-        List<RecordReader> found = new ArrayList<>(1);
-        for (int i = 0; i < Page.count(page); i++) {
-            if (Page.hash(page, i) == hash) {
-                found.add(new RecordReader(page, Page.start(page, i), Page.end(page, i)));
+    public List<PackedRecordReader> findByHash(int hash) {
+        byte[] page = page(pageOf(hash, pageCount));
+        List<PackedRecordReader> found = new ArrayList<>(1);
+        for (int i = 0; i < RecordPage.count(page); i++) {
+            if (RecordPage.hash(page, i) == hash) {
+                found.add(new PackedRecordReader(page, RecordPage.start(page, i), RecordPage.end(page, i)));
             }
         }
         return found;
@@ -72,11 +72,11 @@ public final class RecordTable {
     /**
  * Visits every record, including its key, in no particular order.
  */
-    public void forEach(Consumer<RecordReader> use) {
-        for (int number = 0; number < pages; number++) {
-            byte[] page = page(number);
-            for (int i = 0; i < Page.count(page); i++) {
-                use.accept(new RecordReader(page, Page.start(page, i), Page.end(page, i)));
+    public void forEach(Consumer<PackedRecordReader> action) {
+        for (int pageIndex = 0; pageIndex < pageCount; pageIndex++) {
+            byte[] page = page(pageIndex);
+            for (int i = 0; i < RecordPage.count(page); i++) {
+                action.accept(new PackedRecordReader(page, RecordPage.start(page, i), RecordPage.end(page, i)));
             }
         }
     }
@@ -84,56 +84,56 @@ public final class RecordTable {
     /**
  * Serializes the table as chunks for {@link #read}.
  */
-    public void write(Consumer<byte[]> parts) {
-        var head = new RecordWriter();
-        head.putNumber(pages);
-        head.putNumber(size);
-        head.putNumber(seed);
-        parts.accept(head.toBytes());
-        for (int number = 0; number < pages; number++) {
-            parts.accept(page(number));
+    public void write(Consumer<byte[]> chunks) {
+        var header = new PackedRecordWriter();
+        header.putVarLong(pageCount);
+        header.putVarLong(size);
+        header.putVarLong(seed);
+        chunks.accept(header.toBytes());
+        for (int pageIndex = 0; pageIndex < pageCount; pageIndex++) {
+            chunks.accept(page(pageIndex));
         }
     }
 
     /**
  * Restores a table.
- * @param parts returns the next chunk on each call; the table takes ownership of the arrays
+ * @param chunks returns the next chunk on each call; the table takes ownership of the arrays
  */
-    public static RecordTable read(Supplier<byte[]> parts) {
-        RecordReader head = RecordReader.of(parts.get());
-        int pages = head.readCount();
-        int size = head.readCount();
-        long seed = head.hasMore() ? head.readNumber() : 0; // older files have no seed
+    public static RecordTable read(Supplier<byte[]> chunks) {
+        PackedRecordReader header = PackedRecordReader.of(chunks.get());
+        int pageCount = header.readVarInt();
+        int size = header.readVarInt();
+        long seed = header.hasMore() ? header.readVarLong() : 0; // older files have no seed
 
-        byte[][][] segments = new byte[(pages + SEGMENT - 1) >>> SEGMENT_BITS][][];
-        for (int number = 0; number < pages; number++) {
-            if ((number & (SEGMENT - 1)) == 0) {
-                segments[number >>> SEGMENT_BITS] = new byte[SEGMENT][];
+        byte[][][] segments = new byte[(pageCount + PAGES_PER_SEGMENT - 1) >>> SEGMENT_BITS][][];
+        for (int pageIndex = 0; pageIndex < pageCount; pageIndex++) {
+            if ((pageIndex & (PAGES_PER_SEGMENT - 1)) == 0) {
+                segments[pageIndex >>> SEGMENT_BITS] = new byte[PAGES_PER_SEGMENT][];
             }
-            segments[number >>> SEGMENT_BITS][number & (SEGMENT - 1)] = parts.get();
+            segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)] = chunks.get();
         }
-        return new RecordTable(segments, pages, size, seed);
+        return new RecordTable(segments, pageCount, size, seed);
     }
 
-    byte[] page(int number) {
-        return segments[number >>> SEGMENT_BITS][number & (SEGMENT - 1)];
+    byte[] page(int pageIndex) {
+        return segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)];
     }
 
     long seed() {
         return seed;
     }
 
-    int pages() {
-        return pages;
+    int pageCount() {
+        return pageCount;
     }
 
     /**
  * Returns the page index for a hash. Adding a page splits only one existing page (Litwin, <i>Linear Hashing</i>, 1980).
  */
-    static int pageOf(int hash, int pages) {
-        int half = Integer.highestOneBit(pages);
+    static int pageOf(int hash, int pageCount) {
+        int half = Integer.highestOneBit(pageCount);
         int page = hash & ((half << 1) - 1);
-        return page < pages ? page : page - half;
+        return page < pageCount ? page : page - half;
     }
 
     /**
@@ -141,15 +141,15 @@ public final class RecordTable {
  */
     static int hash(byte[] key, long seed) {
         long hash = seed ^ (key.length * 0x9E3779B97F4A7C15L);
-        int at = 0;
-        for (; at + 8 <= key.length; at += 8) {
-            hash = mix(hash ^ (long) LONG.get(key, at));
+        int offset = 0;
+        for (; offset + 8 <= key.length; offset += 8) {
+            hash = mix(hash ^ (long) LONG.get(key, offset));
         }
-        long last = 0;
-        for (; at < key.length; at++) {
-            last = (last << 8) | (key[at] & 0xff);
+        long tail = 0;
+        for (; offset < key.length; offset++) {
+            tail = (tail << 8) | (key[offset] & 0xff);
         }
-        hash = mix(hash ^ last);
+        hash = mix(hash ^ tail);
         return (int) (hash ^ (hash >>> 32));
     }
 

@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 
 class RecordTableTest {
     @Test
-    void numbersAndTextsComeBack() {
-        var writer = new RecordWriter();
+    void varintsAndStringsRoundTrip() {
+        var writer = new PackedRecordWriter();
         long[] numbers = {0, 1, 127, 128, 300, Integer.MAX_VALUE, Long.MAX_VALUE, -1};
         for (long number : numbers) {
-            writer.putNumber(number);
+            writer.putVarLong(number);
         }
-        writer.putText("");
-        writer.putText("köln");
+        writer.putString("");
+        writer.putString("köln");
 
-        RecordReader reader = RecordReader.of(writer.toBytes());
+        PackedRecordReader reader = PackedRecordReader.of(writer.toBytes());
 
         for (long number : numbers) {
-            assertThat(reader.readNumber()).isEqualTo(number);
+            assertThat(reader.readVarLong()).isEqualTo(number);
         }
-        assertThat(reader.readText()).isEmpty();
-        assertThat(reader.readText()).isEqualTo("köln");
+        assertThat(reader.readString()).isEmpty();
+        assertThat(reader.readString()).isEqualTo("köln");
         assertThat(reader.hasMore()).isFalse();
     }
 
@@ -38,66 +38,66 @@ class RecordTableTest {
  */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void isAMapWhoseOldVersionsStay(long seed) {
+    void behavesLikeAMapAndKeepsSnapshotsUnchanged(long seed) {
         var random = new SplittableRandom(seed);
-        var builder = new TableBuilder();
+        var builder = new RecordTableBuilder();
         Map<Integer, String> model = new HashMap<>();
-        Map<RecordTable, Map<Integer, String>> taken = new HashMap<>();
+        Map<RecordTable, Map<Integer, String>> snapshots = new HashMap<>();
         for (int step = 0; step < 30_000; step++) {
-            int name = random.nextInt(6_000);
+            int id = random.nextInt(6_000);
             if (random.nextInt(3) == 0) {
-                builder.remove(key(name));
-                model.remove(name);
+                builder.remove(key(id));
+                model.remove(id);
             } else {
                 String value = "v".repeat(random.nextInt(40)) + step;
-                builder.put(key(name), record(name, value));
-                model.put(name, value);
+                builder.put(key(id), record(id, value));
+                model.put(id, value);
             }
             if (step % 5_000 == 4_999) {
-                taken.put(builder.build(), Map.copyOf(model));
-                builder = random.nextBoolean() ? builder : new TableBuilder(builder.build());
+                snapshots.put(builder.build(), Map.copyOf(model));
+                builder = random.nextBoolean() ? builder : new RecordTableBuilder(builder.build());
             }
         }
-        taken.forEach((table, expected) -> {
+        snapshots.forEach((table, expected) -> {
             assertThat(table.size()).isEqualTo(expected.size());
             Map<Integer, String> found = new HashMap<>();
-            table.forEach(record -> found.put(record.readCount(), record.readText()));
+            table.forEach(record -> found.put(record.readVarInt(), record.readString()));
             assertThat(found).isEqualTo(expected);
-            for (int name = 0; name < 6_000; name++) {
-                RecordReader record = table.find(key(name));
-                assertThat(record == null ? null : record.readText()).isEqualTo(expected.get(name));
+            for (int id = 0; id < 6_000; id++) {
+                PackedRecordReader record = table.find(key(id));
+                assertThat(record == null ? null : record.readString()).isEqualTo(expected.get(id));
             }
         });
     }
 
-    private static byte[] key(int name) {
-        var writer = new RecordWriter();
-        writer.putNumber(name);
+    private static byte[] key(int id) {
+        var writer = new PackedRecordWriter();
+        writer.putVarLong(id);
         return writer.toBytes();
     }
 
-    private static byte[] record(int name, String value) {
-        var writer = new RecordWriter();
-        writer.putNumber(name);
-        writer.putText(value);
+    private static byte[] record(int id, String value) {
+        var writer = new PackedRecordWriter();
+        writer.putVarLong(id);
+        writer.putString(value);
         return writer.toBytes();
     }
 
     @Test
     void theHashOfAKeyCannotBePredicted() {
         byte[] key = {1, 2, 3};
-        assertThat(Stream.generate(() -> new TableBuilder().hash(key)).limit(4).distinct())
+        assertThat(Stream.generate(() -> new RecordTableBuilder().hash(key)).limit(4).distinct())
                 .hasSizeGreaterThan(1);
     }
 
     @Test
     void readsATableThatWasWrittenWithoutASeed() {
         byte[] key = {1, 2, 3};
-        var head = new RecordWriter();
-        head.putNumber(1);
-        head.putNumber(1);
+        var head = new PackedRecordWriter();
+        head.putVarLong(1);
+        head.putVarLong(1);
         var parts =
-                List.of(head.toBytes(), Page.with(Page.EMPTY, RecordTable.hash(key, 0), key))
+                List.of(head.toBytes(), RecordPage.append(RecordPage.EMPTY, RecordTable.hash(key, 0), key))
                         .iterator();
         assertThat(RecordTable.read(parts::next).find(key)).isNotNull();
     }

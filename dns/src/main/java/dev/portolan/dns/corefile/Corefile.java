@@ -34,12 +34,12 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
         try {
             text = Files.readString(path, StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new CorefileException(new Problem(path.toString(), 0, "Cannot be read: " + e));
+            throw new CorefileException(new CorefileProblem(path.toString(), 0, "Cannot be read: " + e));
         }
         return new Corefile(
                 path.toString(),
                 Optional.of(path),
-                parse(path.toString(), text, Directives.NAMES::contains, System.getenv()));
+                parse(path.toString(), text, KnownDirectives.NAMES::contains, System.getenv()));
     }
 
     /**
@@ -50,7 +50,7 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
         return new Corefile(
                 DEFAULT_NAME,
                 Optional.empty(),
-                parse(DEFAULT_NAME, text, Directives.NAMES::contains, System.getenv()));
+                parse(DEFAULT_NAME, text, KnownDirectives.NAMES::contains, System.getenv()));
     }
 
     /**
@@ -61,13 +61,13 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     static List<ServerBlock> parse(
-            String file, String text, Predicate<String> known, Map<String, String> environment) {
-        return new Parser(
+            String file, String text, Predicate<String> isKnownDirective, Map<String, String> environment) {
+        return new CorefileParser(
                         file,
-                        Lexer.lex(file, text),
-                        known,
-                        new Variables(environment),
-                        new Imports())
+                        CorefileLexer.lex(file, text),
+                        isKnownDirective,
+                        new VariableExpander(environment),
+                        new ImportLoader())
                 .parse();
     }
 
@@ -78,8 +78,8 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-512");
             for (ServerBlock block : blocks) {
-                add(digest, block.keys());
-                new TreeMap<>(block.directives()).forEach((name, tokens) -> add(digest, tokens));
+                updateDigest(digest, block.keys());
+                new TreeMap<>(block.directives()).forEach((name, tokens) -> updateDigest(digest, tokens));
             }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
@@ -87,8 +87,8 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
         }
     }
 
-    private static void add(MessageDigest digest, List<Token> tokens) {
-        for (Token token : tokens) {
+    private static void updateDigest(MessageDigest digest, List<CorefileToken> tokens) {
+        for (CorefileToken token : tokens) {
             digest.update(token.text().getBytes(StandardCharsets.UTF_8));
             digest.update((byte) 0);
         }

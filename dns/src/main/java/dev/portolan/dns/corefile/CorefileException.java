@@ -8,21 +8,21 @@ import java.util.stream.Collectors;
  */
 public final class CorefileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private final transient List<Problem> problems;
+    private final transient List<CorefileProblem> problems;
 
-    public CorefileException(List<Problem> problems) {
-        super(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
+    public CorefileException(List<CorefileProblem> problems) {
+        super(problems.stream().map(CorefileProblem::toString).collect(Collectors.joining("\n")));
         this.problems = List.copyOf(problems);
     }
 
-    public CorefileException(Problem problem) {
+    public CorefileException(CorefileProblem problem) {
         this(List.of(problem));
     }
 
     /**
  * Returns the errors; there is at least one.
  */
-    public List<Problem> problems() {
+    public List<CorefileProblem> problems() {
         return problems;
     }
 }

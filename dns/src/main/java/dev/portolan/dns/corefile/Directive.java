@@ -6,7 +6,7 @@ import java.util.List;
  * A Corefile directive, or a line inside its block: a name, arguments and an optional nested block.
  * @param block the lines between the braces; empty if there are none
  */
-public record Directive(Token name, List<Token> args, List<Directive> block) {
+public record Directive(CorefileToken name, List<CorefileToken> args, List<Directive> block) {
     public Directive {
         args = List.copyOf(args);
         block = List.copyOf(block);
@@ -15,14 +15,14 @@ public record Directive(Token name, List<Token> args, List<Directive> block) {
     /**
  * Returns the arguments as strings.
  */
-    public List<String> words() {
-        return args.stream().map(Token::text).toList();
+    public List<String> argValues() {
+        return args.stream().map(CorefileToken::text).toList();
     }
 
     /**
  * Returns the name as a string.
  */
-    public String word() {
+    public String keyword() {
         return name.text();
     }
 
@@ -30,30 +30,30 @@ public record Directive(Token name, List<Token> args, List<Directive> block) {
  * Returns an exception with CoreDNS's message for a wrong number of arguments.
  */
     public CorefileException wrongArguments() {
-        Token last = args.isEmpty() ? name : args.getLast();
-        return problem(
+        CorefileToken last = args.isEmpty() ? name : args.getLast();
+        return error(
                 "Wrong argument count or unexpected line ending after '" + last.text() + "'");
     }
 
     /**
  * Returns an exception for a property that this directive does not support.
  */
-    public CorefileException unknown(Directive property) {
-        return property.problem("unknown property '" + property.word() + "'");
+    public CorefileException unknownProperty(Directive property) {
+        return property.error("unknown property '" + property.keyword() + "'");
     }
 
 /**
  * Returns an exception that points to this directive's file and line.
  */
-    public CorefileException problem(String message) {
-        return new CorefileException(Problem.at(name, message));
+    public CorefileException error(String message) {
+        return new CorefileException(CorefileProblem.at(name, message));
     }
 
     /**
  * Returns the only argument.
  * @throws CorefileException unless there is exactly one
  */
-    public String onlyWord() {
+    public String singleArg() {
         if (args.size() != 1) {
             throw wrongArguments();
         }

@@ -7,10 +7,10 @@ import java.util.List;
  * An iterator that groups the tokens collected under one directive name into {@link Directive}s. The parser has already checked that braces match.
  */
 final class DirectiveReader {
-    private final List<Token> tokens;
+    private final List<CorefileToken> tokens;
     private int cursor;
 
-    DirectiveReader(List<Token> tokens) {
+    DirectiveReader(List<CorefileToken> tokens) {
         this.tokens = tokens;
     }
 
@@ -19,18 +19,18 @@ final class DirectiveReader {
     }
 
     Directive next() {
-        Token name = tokens.get(cursor++);
-        Token previous = name;
-        List<Token> args = new ArrayList<>();
+        CorefileToken name = tokens.get(cursor++);
+        CorefileToken previous = name;
+        List<CorefileToken> args = new ArrayList<>();
         List<Directive> block = new ArrayList<>();
         while (hasNext()) {
-            Token token = tokens.get(cursor);
+            CorefileToken token = tokens.get(cursor);
             if (token.text().equals("}") || token.startsLineAfter(previous)) {
                 break;
             }
             cursor++;
             if (token.text().equals("{")) {
-                block = lines();
+                block = readBlock();
                 break;
             }
             args.add(token);
@@ -39,7 +39,7 @@ final class DirectiveReader {
         return new Directive(name, args, block);
     }
 
-    private List<Directive> lines() {
+    private List<Directive> readBlock() {
         List<Directive> lines = new ArrayList<>();
         while (hasNext() && !tokens.get(cursor).text().equals("}")) {
             lines.add(next());

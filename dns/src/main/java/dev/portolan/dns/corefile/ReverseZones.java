@@ -28,14 +28,14 @@ public final class ReverseZones {
             return Optional.empty();
         }
         String address = matcher.group(1);
-        int bits = Integer.parseInt(matcher.group(2));
-        boolean four = !address.contains(":");
-        if (bits > (four ? 32 : 128) || (four && !address.matches("[0-9]+(\\.[0-9]+){3}"))) {
+        int prefixLength = Integer.parseInt(matcher.group(2));
+        boolean isIpv4 = !address.contains(":");
+        if (prefixLength > (isIpv4 ? 32 : 128) || (isIpv4 && !address.matches("[0-9]+(\\.[0-9]+){3}"))) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    split(InetAddress.getByName(address).getAddress(), bits, four ? 8 : 4));
+                    split(InetAddress.getByName(address).getAddress(), prefixLength, isIpv4 ? 8 : 4));
         } catch (UnknownHostException e) {
             return Optional.empty();
         }
@@ -45,27 +45,27 @@ public final class ReverseZones {
  * Returns the owner name of an address's PTR records.
  */
     public static DomainName nameOf(byte[] address) {
-        int step = address.length == 4 ? 8 : 4;
-        return zone(new BigInteger(1, address), address.length * 8, address.length * 8, step);
+        int bitsPerLabel = address.length == 4 ? 8 : 4;
+        return zone(new BigInteger(1, address), address.length * 8, address.length * 8, bitsPerLabel);
     }
 
     /**
  * Returns the address that a reverse name encodes, or empty if the name is incomplete or invalid.
  */
     public static Optional<byte[]> addressOf(DomainName name) {
-        boolean four = name.isWithin(IPV4) && name.labelCount() == 6;
-        boolean six = name.isWithin(IPV6) && name.labelCount() == 34;
-        if (!four && !six) {
+        boolean isIpv4 = name.isWithin(IN_ADDR_ARPA) && name.labelCount() == 6;
+        boolean isIpv6 = name.isWithin(IP6_ARPA) && name.labelCount() == 34;
+        if (!isIpv4 && !isIpv6) {
             return Optional.empty();
         }
-        List<String> labels = name.labelsBelow(four ? IPV4 : IPV6).reversed();
-        byte[] address = new byte[four ? 4 : 16];
+        List<String> labels = name.labelsBelow(isIpv4 ? IN_ADDR_ARPA : IP6_ARPA).reversed();
+        byte[] address = new byte[isIpv4 ? 4 : 16];
         for (int i = 0; i < labels.size(); i++) {
-            int part = part(labels.get(i), four);
+            int part = parseLabel(labels.get(i), isIpv4);
             if (part < 0) {
                 return Optional.empty();
             }
-            if (four) {
+            if (isIpv4) {
                 address[i] = (byte) part;
             } else {
                 address[i / 2] = (byte) (address[i / 2] | part << (i % 2 == 0 ? 4 : 0));
@@ -74,11 +74,11 @@ public final class ReverseZones {
         return Optional.of(address);
     }
 
-    private static final DomainName IPV4 = DomainName.parse("in-addr.arpa.");
-    private static final DomainName IPV6 = DomainName.parse("ip6.arpa.");
+    private static final DomainName IN_ADDR_ARPA = DomainName.parse("in-addr.arpa.");
+    private static final DomainName IP6_ARPA = DomainName.parse("ip6.arpa.");
 
-    private static int part(String label, boolean four) {
-        if (!four) {
+    private static int parseLabel(String label, boolean isIpv4) {
+        if (!isIpv4) {
             return label.length() == 1 ? Character.digit(label.charAt(0), 16) : -1;
         }
         if (label.length() > 3 || !label.chars().allMatch(c -> c >= '0' && c <= '9')) {
@@ -88,25 +88,25 @@ public final class ReverseZones {
         return value > 255 ? -1 : value;
     }
 
-    private static List<DomainName> split(byte[] address, int bits, int step) {
-        int size = address.length * 8;
-        int boundary = (bits + step - 1) / step * step;
+    private static List<DomainName> split(byte[] address, int prefixLength, int bitsPerLabel) {
+        int addressBits = address.length * 8;
+        int boundary = (prefixLength + bitsPerLabel - 1) / bitsPerLabel * bitsPerLabel;
         BigInteger first =
-                new BigInteger(1, address).shiftRight(size - bits).shiftLeft(size - bits);
+                new BigInteger(1, address).shiftRight(addressBits - prefixLength).shiftLeft(addressBits - prefixLength);
         List<DomainName> zones = new ArrayList<>();
-        for (int i = 0; i < 1 << (boundary - bits); i++) {
-            BigInteger network = first.add(BigInteger.valueOf(i).shiftLeft(size - boundary));
-            zones.add(zone(network, size, boundary, step));
+        for (int i = 0; i < 1 << (boundary - prefixLength); i++) {
+            BigInteger network = first.add(BigInteger.valueOf(i).shiftLeft(addressBits - boundary));
+            zones.add(zone(network, addressBits, boundary, bitsPerLabel));
         }
         return zones;
     }
 
-    private static DomainName zone(BigInteger network, int size, int bits, int step) {
+    private static DomainName zone(BigInteger network, int addressBits, int prefixLength, int bitsPerLabel) {
         List<String> labels = new ArrayList<>();
-        for (int end = bits; end > 0; end -= step) {
-            int part = network.shiftRight(size - end).intValue() & (1 << step) - 1;
-            labels.add(Integer.toString(part, step == 8 ? 10 : 16));
+        for (int end = prefixLength; end > 0; end -= bitsPerLabel) {
+            int part = network.shiftRight(addressBits - end).intValue() & (1 << bitsPerLabel) - 1;
+            labels.add(Integer.toString(part, bitsPerLabel == 8 ? 10 : 16));
         }
-        return DomainName.below(step == 8 ? IPV4 : IPV6, labels.toArray(String[]::new));
+        return DomainName.below(bitsPerLabel == 8 ? IN_ADDR_ARPA : IP6_ARPA, labels.toArray(String[]::new));
     }
 }

@@ -10,10 +10,10 @@ import java.util.Map;
  * @param keys the zones and addresses before the brace, with environment variables expanded
  * @param directives the tokens of each directive, starting with its name
  */
-public record ServerBlock(List<Token> keys, Map<String, List<Token>> directives) {
+public record ServerBlock(List<CorefileToken> keys, Map<String, List<CorefileToken>> directives) {
     public ServerBlock {
         keys = List.copyOf(keys);
-        Map<String, List<Token>> copy = new LinkedHashMap<>();
+        Map<String, List<CorefileToken>> copy = new LinkedHashMap<>();
         directives.forEach((name, tokens) -> copy.put(name, List.copyOf(tokens)));
         directives = java.util.Collections.unmodifiableMap(copy);
     }
@@ -22,11 +22,11 @@ public record ServerBlock(List<Token> keys, Map<String, List<Token>> directives)
  * Returns all occurrences of a directive, in source order.
  */
     public List<Directive> named(String name) {
-        List<Directive> all = new ArrayList<>();
+        List<Directive> occurrences = new ArrayList<>();
         var reader = new DirectiveReader(directives.getOrDefault(name, List.of()));
         while (reader.hasNext()) {
-            all.add(reader.next());
+            occurrences.add(reader.next());
         }
-        return all;
+        return occurrences;
     }
 }

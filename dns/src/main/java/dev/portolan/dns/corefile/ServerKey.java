@@ -19,7 +19,7 @@ public record ServerKey(String transport, DomainName zone, int port) {
     private static final Pattern SCHEME =
             Pattern.compile("(dns|tls|quic|grpc|https|https3)://(.*)");
     private static final Pattern PORT = Pattern.compile("[+-]?[0-9]{1,9}");
-    private static final int MAX_NAME = 255;
+    private static final int MAX_NAME_LENGTH = 255;
 
     /**
  * Parses a key into one entry per zone.
@@ -28,9 +28,9 @@ public record ServerKey(String transport, DomainName zone, int port) {
  */
     public static List<ServerKey> parse(String key, int dnsPort) {
         Matcher scheme = SCHEME.matcher(key);
-        boolean named = scheme.matches();
-        String transport = named ? scheme.group(1) : "dns";
-        String rest = named ? scheme.group(2) : key;
+        boolean hasScheme = scheme.matches();
+        String transport = hasScheme ? scheme.group(1) : "dns";
+        String rest = hasScheme ? scheme.group(2) : key;
         int colon = rest.lastIndexOf(':');
         if (colon >= 0 && colon == rest.length() - 1) {
             throw new IllegalArgumentException("expecting data after last colon: \"" + rest + "\"");
@@ -56,9 +56,9 @@ public record ServerKey(String transport, DomainName zone, int port) {
     }
 
     private static List<DomainName> zones(String host) {
-        if (host.length() > MAX_NAME) {
+        if (host.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException(
-                    "specified zone is too long: " + host.length() + " > " + MAX_NAME);
+                    "specified zone is too long: " + host.length() + " > " + MAX_NAME_LENGTH);
         }
         Optional<List<DomainName>> reverse = ReverseZones.of(host);
         if (reverse.isPresent()) {

@@ -15,9 +15,9 @@ public final class ExpressionException extends RuntimeException {
 
     /**
  * Creates a compile error.
- * @param at the zero-based offset in the source text
+ * @param position the zero-based offset in the source text
  */
-    ExpressionException(String message, String text, int at) {
-        super(message + " at character " + (at + 1) + " of: " + text);
+    ExpressionException(String message, String text, int position) {
+        super(message + " at character " + (position + 1) + " of: " + text);
     }
 }

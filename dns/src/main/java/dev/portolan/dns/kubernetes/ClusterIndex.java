@@ -1,11 +1,11 @@
 package dev.portolan.dns.kubernetes;
 
 import dev.portolan.discovery.ServiceName;
-import dev.portolan.dns.kubernetes.ClusterObject.EndpointSlice;
-import dev.portolan.dns.kubernetes.ClusterObject.Pod;
-import dev.portolan.dns.kubernetes.ClusterObject.Reach;
-import dev.portolan.dns.kubernetes.ClusterObject.Service;
-import dev.portolan.dns.kubernetes.Lookup.Relation;
+import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
+import dev.portolan.dns.kubernetes.IndexedObject.Pod;
+import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
+import dev.portolan.dns.kubernetes.IndexedObject.Service;
+import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.net.InetAddress;
@@ -20,59 +20,59 @@ public final class ClusterIndex {
     public static final ClusterIndex EMPTY =
             new ClusterIndex(HashTrie.empty(), HashTrie.empty(), 0);
 
-    private final HashTrie<ResourceKey, ClusterObject> objects;
-    private final HashTrie<Lookup, List<ClusterObject>> found;
+    private final HashTrie<ResourceKey, IndexedObject> objects;
+    private final HashTrie<ClusterIndexKey, List<IndexedObject>> byIndexKey;
     private final long serial;
 
     private ClusterIndex(
-            HashTrie<ResourceKey, ClusterObject> objects,
-            HashTrie<Lookup, List<ClusterObject>> found,
+            HashTrie<ResourceKey, IndexedObject> objects,
+            HashTrie<ClusterIndexKey, List<IndexedObject>> byIndexKey,
             long serial) {
         this.objects = objects;
-        this.found = found;
+        this.byIndexKey = byIndexKey;
         this.serial = serial;
     }
 
     /**
  * Returns a copy with the object added, replacing any object with the same key.
  */
-    public ClusterIndex with(ClusterObject object) {
-        ClusterIndex others = without(object.key());
-        HashTrie<Lookup, List<ClusterObject>> more = others.found;
-        for (Lookup lookup : object.lookups()) {
-            List<ClusterObject> known = more.get(lookup);
-            List<ClusterObject> now = new ArrayList<>(known == null ? List.of() : known);
-            if (!now.contains(object)) {
-                now.add(object);
+    public ClusterIndex with(IndexedObject object) {
+        ClusterIndex base = without(object.key());
+        HashTrie<ClusterIndexKey, List<IndexedObject>> updated = base.byIndexKey;
+        for (ClusterIndexKey indexKey : object.indexKeys()) {
+            List<IndexedObject> existing = updated.get(indexKey);
+            List<IndexedObject> bucket = new ArrayList<>(existing == null ? List.of() : existing);
+            if (!bucket.contains(object)) {
+                bucket.add(object);
             }
-            more = more.with(lookup, List.copyOf(now));
+            updated = updated.with(indexKey, List.copyOf(bucket));
         }
-        return new ClusterIndex(others.objects.with(object.key(), object), more, serial);
+        return new ClusterIndex(base.objects.with(object.key(), object), updated, serial);
     }
 
     public ClusterIndex without(ResourceKey key) {
-        ClusterObject old = objects.get(key);
+        IndexedObject old = objects.get(key);
         if (old == null) {
             return this;
         }
-        HashTrie<Lookup, List<ClusterObject>> less = found;
-        for (Lookup lookup : old.lookups()) {
-            List<ClusterObject> known = less.get(lookup);
-            if (known != null) {
-                List<ClusterObject> rest =
-                        known.stream().filter(object -> !object.key().equals(key)).toList();
-                less = rest.isEmpty() ? less.without(lookup) : less.with(lookup, rest);
+        HashTrie<ClusterIndexKey, List<IndexedObject>> updated = byIndexKey;
+        for (ClusterIndexKey indexKey : old.indexKeys()) {
+            List<IndexedObject> existing = updated.get(indexKey);
+            if (existing != null) {
+                List<IndexedObject> remaining =
+                        existing.stream().filter(object -> !object.key().equals(key)).toList();
+                updated = remaining.isEmpty() ? updated.without(indexKey) : updated.with(indexKey, remaining);
             }
         }
-        return new ClusterIndex(objects.without(key), less, serial);
+        return new ClusterIndex(objects.without(key), updated, serial);
     }
 
     /**
  * Returns a copy with a new SOA serial.
- * @param next the serial; SOA records use it modulo 2^32
+ * @param newSerial the serial; SOA records use it modulo 2^32
  */
-    public ClusterIndex withSerial(long next) {
-        return new ClusterIndex(objects, found, next);
+    public ClusterIndex withSerial(long newSerial) {
+        return new ClusterIndex(objects, byIndexKey, newSerial);
     }
 
     long serial() {
@@ -80,18 +80,18 @@ public final class ClusterIndex {
     }
 
     boolean hasNamespace(String name) {
-        return found.get(new Lookup(Relation.NAMESPACE, name)) != null;
+        return byIndexKey.get(new ClusterIndexKey(IndexType.NAMESPACE, name)) != null;
     }
 
     /**
  * Returns true if the local Service exists and is headless.
  */
     public boolean isHeadless(ServiceName name) {
-        return service(name).filter(found -> found.reach() == Reach.HEADLESS).isPresent();
+        return service(name).filter(service -> service.reach() == ServiceKind.HEADLESS).isPresent();
     }
 
-    public boolean hasAliases() {
-        return found.get(new Lookup(Relation.ALIASES, "")) != null;
+    public boolean hasExternalNameServices() {
+        return byIndexKey.get(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, "")) != null;
     }
 
     /**
@@ -108,63 +108,63 @@ public final class ClusterIndex {
     }
 
     Optional<Service> service(ServiceName name) {
-        return all(Service.class, Relation.SERVICE, name).stream().findFirst();
+        return findAll(Service.class, IndexType.SERVICE, name).stream().findFirst();
     }
 
     Optional<Service> serviceImport(ServiceName name) {
-        return all(Service.class, Relation.IMPORT, name).stream().findFirst();
+        return findAll(Service.class, IndexType.IMPORT, name).stream().findFirst();
     }
 
     /**
  * Returns the EndpointSlices of a local Service.
  */
     List<EndpointSlice> endpoints(ServiceName name) {
-        return all(EndpointSlice.class, Relation.ENDPOINTS, name);
+        return findAll(EndpointSlice.class, IndexType.ENDPOINTS, name);
     }
 
     /**
  * Returns the EndpointSlices imported from the cluster set for a service.
  */
     List<EndpointSlice> importedEndpoints(ServiceName name) {
-        return all(EndpointSlice.class, Relation.IMPORTED_ENDPOINTS, name);
+        return findAll(EndpointSlice.class, IndexType.IMPORTED_ENDPOINTS, name);
     }
 
-    List<Service> servicesAt(InetAddress address) {
-        return all(Service.class, Relation.CLUSTER_ADDRESS, address);
+    List<Service> servicesWithClusterIp(InetAddress address) {
+        return findAll(Service.class, IndexType.CLUSTER_ADDRESS, address);
     }
 
-    List<Service> importsAt(InetAddress address) {
-        return all(Service.class, Relation.IMPORT_ADDRESS, address);
+    List<Service> importsWithIp(InetAddress address) {
+        return findAll(Service.class, IndexType.IMPORT_ADDRESS, address);
     }
 
     /**
  * Returns the Services that have the address as an external IP or load balancer IP.
  */
-    List<Service> servicesOutsideAt(InetAddress address) {
-        return all(Service.class, Relation.OUTSIDE_ADDRESS, address);
+    List<Service> servicesWithExternalIp(InetAddress address) {
+        return findAll(Service.class, IndexType.EXTERNAL_ADDRESS, address);
     }
 
     /**
  * Returns the EndpointSlices that contain a ready endpoint with the address.
  */
-    List<EndpointSlice> endpointsAt(InetAddress address) {
-        return all(EndpointSlice.class, Relation.ENDPOINT_ADDRESS, address);
+    List<EndpointSlice> slicesWithIp(InetAddress address) {
+        return findAll(EndpointSlice.class, IndexType.ENDPOINT_ADDRESS, address);
     }
 
     /**
  * Returns the pods with the address. Host-network pods can share one.
  */
-    List<Pod> podsAt(InetAddress address) {
-        return all(Pod.class, Relation.POD_ADDRESS, address);
+    List<Pod> podsWithIp(InetAddress address) {
+        return findAll(Pod.class, IndexType.POD_ADDRESS, address);
     }
 
-    private <T extends ClusterObject> List<T> all(Class<T> type, Relation relation, Object value) {
-        List<ClusterObject> objectsFound = found.get(new Lookup(relation, value));
-        if (objectsFound == null) {
+    private <T extends IndexedObject> List<T> findAll(Class<T> type, IndexType indexType, Object value) {
+        List<IndexedObject> matches = byIndexKey.get(new ClusterIndexKey(indexType, value));
+        if (matches == null) {
             return List.of();
         }
-        List<T> typed = new ArrayList<>(objectsFound.size());
-        for (ClusterObject object : objectsFound) {
+        List<T> typed = new ArrayList<>(matches.size());
+        for (IndexedObject object : matches) {
             typed.add(type.cast(object));
         }
         return typed;

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  * A persistent map, implemented as a hash array mapped trie (Bagwell, <i>Ideal Hash Trees</i>, 2001). An update copies only the few small arrays on the path to the key.
  */
 final class HashTrie<K, V> {
-    private static final int BITS = 5;
-    private static final int MASK = (1 << BITS) - 1;
+    private static final int BITS_PER_LEVEL = 5;
+    private static final int MASK = (1 << BITS_PER_LEVEL) - 1;
 
     private final Node<K, V> root;
 
@@ -27,11 +27,11 @@ final class HashTrie<K, V> {
 
     /**
  * An inner node with up to 32 children, selected by five bits of the hash.
- * @param used one bit per occupied slot; {@code nodes} holds the children in bit order
+ * @param bitmap one bit per occupied slot; {@code nodes} holds the children in bit order
  */
-    private record Branch<K, V>(int used, List<Node<K, V>> nodes) implements Node<K, V> {
+    private record Branch<K, V>(int bitmap, List<Node<K, V>> nodes) implements Node<K, V> {
         int position(int bit) {
-            return Integer.bitCount(used & (bit - 1));
+            return Integer.bitCount(bitmap & (bit - 1));
         }
     }
 
@@ -70,9 +70,9 @@ final class HashTrie<K, V> {
     @Nullable V get(K key) {
         int hash = hash(key);
         Node<K, V> node = root;
-        for (int shift = 0; node instanceof Branch<K, V> branch; shift += BITS) {
+        for (int shift = 0; node instanceof Branch<K, V> branch; shift += BITS_PER_LEVEL) {
             int bit = bit(hash, shift);
-            if ((branch.used() & bit) == 0) {
+            if ((branch.bitmap() & bit) == 0) {
                 return null;
             }
             node = branch.nodes().get(branch.position(bit));
@@ -83,58 +83,58 @@ final class HashTrie<K, V> {
     /**
  * Visits every value in unspecified order.
  */
-    void forEach(Consumer<V> use) {
-        forEach(root, use);
+    void forEach(Consumer<V> action) {
+        forEach(root, action);
     }
 
-    private static <K, V> void forEach(Node<K, V> node, Consumer<V> use) {
+    private static <K, V> void forEach(Node<K, V> node, Consumer<V> action) {
         switch (node) {
-            case Leaf<K, V> leaf -> leaf.entries().forEach(entry -> use.accept(entry.value()));
-            case Branch<K, V> branch -> branch.nodes().forEach(child -> forEach(child, use));
+            case Leaf<K, V> leaf -> leaf.entries().forEach(entry -> action.accept(entry.value()));
+            case Branch<K, V> branch -> branch.nodes().forEach(child -> forEach(child, action));
         }
     }
 
     HashTrie<K, V> with(K key, V value) {
-        return new HashTrie<>(changed(root, 0, hash(key), key, value));
+        return new HashTrie<>(update(root, 0, hash(key), key, value));
     }
 
     HashTrie<K, V> without(K key) {
-        return get(key) == null ? this : new HashTrie<>(changed(root, 0, hash(key), key, null));
+        return get(key) == null ? this : new HashTrie<>(update(root, 0, hash(key), key, null));
     }
 
-    private static <K, V> Node<K, V> changed(
+    private static <K, V> Node<K, V> update(
             Node<K, V> node, int shift, int hash, K key, @Nullable V value) {
         return switch (node) {
             case Leaf<K, V> leaf ->
                     leaf.hash() == hash
                             ? leaf.with(key, value)
-                            : changed(above(leaf, shift), shift, hash, key, value);
-            case Branch<K, V> branch -> changed(branch, shift, hash, key, value);
+                            : update(wrapInBranch(leaf, shift), shift, hash, key, value);
+            case Branch<K, V> branch -> update(branch, shift, hash, key, value);
         };
     }
 
-    private static <K, V> Branch<K, V> changed(
+    private static <K, V> Branch<K, V> update(
             Branch<K, V> branch, int shift, int hash, K key, @Nullable V value) {
         int bit = bit(hash, shift);
         int position = branch.position(bit);
         List<Node<K, V>> nodes = new ArrayList<>(branch.nodes());
-        if ((branch.used() & bit) == 0) {
+        if ((branch.bitmap() & bit) == 0) {
             nodes.add(position, new Leaf<K, V>(hash, List.of()).with(key, value));
-            return new Branch<>(branch.used() | bit, List.copyOf(nodes));
+            return new Branch<>(branch.bitmap() | bit, List.copyOf(nodes));
         }
-        Node<K, V> child = changed(nodes.get(position), shift + BITS, hash, key, value);
+        Node<K, V> child = update(nodes.get(position), shift + BITS_PER_LEVEL, hash, key, value);
         if (isEmpty(child)) {
             nodes.remove(position);
-            return new Branch<>(branch.used() & ~bit, List.copyOf(nodes));
+            return new Branch<>(branch.bitmap() & ~bit, List.copyOf(nodes));
         }
         nodes.set(position, child);
-        return new Branch<>(branch.used(), List.copyOf(nodes));
+        return new Branch<>(branch.bitmap(), List.copyOf(nodes));
     }
 
     /**
  * Moves a leaf one level down, so that a key with a different hash can become its sibling.
  */
-    private static <K, V> Branch<K, V> above(Leaf<K, V> leaf, int shift) {
+    private static <K, V> Branch<K, V> wrapInBranch(Leaf<K, V> leaf, int shift) {
         return new Branch<>(bit(leaf.hash(), shift), List.of(leaf));
     }
 

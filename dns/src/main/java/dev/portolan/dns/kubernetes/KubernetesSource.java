@@ -14,38 +14,38 @@ public interface KubernetesSource {
     /**
  * A source that delivers no events and never syncs.
  */
-    KubernetesSource NONE = (wanted, listener) -> () -> {};
+    KubernetesSource NONE = (request, listener) -> () -> {};
 
     /**
  * Delivers the requested objects and all later changes to the listener until the result is closed. Returns immediately, and keeps retrying while the API server is unreachable.
  */
-    AutoCloseable follow(Wanted wanted, Listener listener);
+    AutoCloseable watch(WatchRequest request, Listener listener);
 
     /**
  * The cluster to connect to and the kinds to watch.
  */
-    record Wanted(ClusterAccess access, Limits limits, List<Kind> kinds) {
-        public Wanted {
+    record WatchRequest(ApiServerAccess access, RateLimits limits, List<WatchedKind> kinds) {
+        public WatchRequest {
             kinds = List.copyOf(kinds);
         }
     }
 
     /**
  * Client-side limits on API requests. A value of 0 selects the client's default.
- * @param perSecond the average number of requests per second
+ * @param qps the average number of requests per second
  * @param burst the number of requests allowed before the rate limit applies
- * @param inFlight the maximum number of concurrent requests
+ * @param maxInFlight the maximum number of concurrent requests
  */
-    record Limits(double perSecond, int burst, int inFlight) {
-        public static final Limits NONE = new Limits(0, 0, 0);
+    record RateLimits(double qps, int burst, int maxInFlight) {
+        public static final RateLimits NONE = new RateLimits(0, 0, 0);
     }
 
     /**
  * A kind of object to watch.
- * @param labels a selector in {@code kubectl -l} syntax, or empty for all objects
+ * @param labelSelector a selector in {@code kubectl -l} syntax, or empty for all objects
  * @param required false if the cluster might not serve the kind
  */
-    record Kind(ResourceType type, String labels, boolean required) {}
+    record WatchedKind(ResourceType type, String labelSelector, boolean required) {}
 
     /**
  * A receiver of watch events. Called from multiple threads.
@@ -55,13 +55,13 @@ public interface KubernetesSource {
  * Called when an object is added or modified.
  * @param object the object; may lack the {@code kind} field, as list items do
  */
-        void present(ResourceType type, Document object);
+        void onUpsert(ResourceType type, Document object);
 
-        void gone(ResourceKey key);
+        void onDelete(ResourceKey key);
 
         /**
  * Called once, after the initial lists have been delivered.
  */
-        void synced();
+        void onSynced();
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The cluster that a server block's {@code kubernetes} plugin serves. Shared with {@code autopath} and {@code k8s_external}.
  * @param own the IP addresses of this host or pod
  */
-public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetAddress> own) {
+public record ServedCluster(ClusterDnsSettings settings, ClusterIndexUpdater feed, List<InetAddress> own) {
     public ServedCluster {
         own = List.copyOf(own);
     }
@@ -20,13 +20,13 @@ public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetA
  * Returns the most specific served zone that contains {@code name}.
  */
     public Optional<DomainName> zoneOf(DomainName name) {
-        return longest(settings.zones(), name);
+        return longestMatchingZone(settings.zones(), name);
     }
 
     /**
  * Returns the most specific of the given zones that contains {@code name}.
  */
-    public static Optional<DomainName> longest(List<DomainName> zones, DomainName name) {
+    public static Optional<DomainName> longestMatchingZone(List<DomainName> zones, DomainName name) {
         DomainName best = null;
         for (DomainName zone : zones) {
             if ((best == null || zone.length() > best.length()) && name.isWithin(zone)) {
@@ -45,7 +45,7 @@ public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetA
             return List.of();
         }
         List<DomainName> path = new ArrayList<>();
-        podAt(client)
+        podWithIp(client)
                 .ifPresent(pod -> {
                     DomainName services = DomainName.below(zone.get(), "svc");
                     path.add(DomainName.below(services, pod.key().namespace().name()));
@@ -58,7 +58,7 @@ public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetA
     /**
  * Returns a pod with the address. Pods are indexed only with {@code pods verified}.
  */
-    Optional<ClusterObject.Pod> podAt(InetAddress address) {
-        return feed.index().podsAt(address).stream().findFirst();
+    Optional<IndexedObject.Pod> podWithIp(InetAddress address) {
+        return feed.index().podsWithIp(address).stream().findFirst();
     }
 }

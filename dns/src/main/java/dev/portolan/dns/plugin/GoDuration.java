@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
  * A parser for Go's duration syntax, which Corefiles use: {@code 30s}, {@code 1m30s}, {@code 0.5s}.
  */
 public final class GoDuration {
-    private static final Pattern WHOLE =
+    private static final Pattern DURATION =
             Pattern.compile("(?:[0-9]+(?:\\.[0-9]+)?(?:ns|us|µs|ms|s|m|h))+");
-    private static final Pattern PART =
+    private static final Pattern COMPONENT =
             Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|µs|ms|s|m|h)");
-    private static final Map<String, Long> NANOS =
+    private static final Map<String, Long> NANOS_PER_UNIT =
             Map.of(
                     "ns",
                     1L,
@@ -40,14 +40,14 @@ public final class GoDuration {
         if (text.equals("0")) {
             return Duration.ZERO;
         }
-        if (!WHOLE.matcher(text).matches()) {
+        if (!DURATION.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "\"" + text + "\" is not a duration such as 30s or 1m30s");
         }
         double nanos = 0;
-        Matcher part = PART.matcher(text);
+        Matcher part = COMPONENT.matcher(text);
         while (part.find()) {
-            nanos += Double.parseDouble(part.group(1)) * NANOS.getOrDefault(part.group(2), 0L);
+            nanos += Double.parseDouble(part.group(1)) * NANOS_PER_UNIT.getOrDefault(part.group(2), 0L);
         }
         return Duration.ofNanos(Math.round(nanos));
     }

@@ -7,9 +7,9 @@ import dev.portolan.dns.wire.Reply;
  */
 public interface Plugin {
     /**
- * The {@link #version} of a plugin that does not allow responses to be cached.
+ * The {@link #cacheVersion} of a plugin that does not allow responses to be cached.
  */
-    long UNSTEADY = -1;
+    long UNCACHEABLE = -1;
 
     /**
  * Returns the name of the plugin's directive.
@@ -19,48 +19,48 @@ public interface Plugin {
     /**
  * Returns a non-negative number that increases after every change that can affect this plugin's responses. While it is unchanged, the listener's response cache may answer without calling {@link #serve}. {@link #observe} then receives the query name as it was first sent.
  * 
- * <p>Returns {@link #UNSTEADY} if responses depend on the client, time or randomness, or if the plugin must see every query. A plugin returns that value always or never. Must be fast.
+ * <p>Returns {@link #UNCACHEABLE} if responses depend on the client, time or randomness, or if the plugin must see every query. A plugin returns that value always or never. Must be fast.
  */
-    default long version() {
-        return UNSTEADY;
+    default long cacheVersion() {
+        return UNCACHEABLE;
     }
 
     /**
- * Like {@link #version}, but for client-specific replies ({@link Reply#clientOnly}) that declare which clients may share them. Override it if the plugin passes those replies through unchanged but modifies others.
+ * Like {@link #cacheVersion}, but for client-specific replies ({@link Reply#isClientSpecific}) that declare which clients may share them. Override it if the plugin passes those replies through unchanged but modifies others.
  */
-    default long clientVersion() {
-        return version();
+    default long clientCacheVersion() {
+        return cacheVersion();
     }
 
     /**
  * Answers the request, or calls {@code next} and optionally modifies its reply.
  */
-    default Reply serve(Request request, Handler next) {
+    default Reply serve(Request request, QueryHandler next) {
         return next.handle(request);
     }
 
     /**
  * Adds values to the request's metadata, before views are evaluated and the chain runs. Called only if the block has the {@code metadata} directive. Must be fast; put expensive work in the lazily computed value.
  */
-    default void describe(Request request) {}
+    default void addMetadata(Request request) {}
 
     /**
  * Receives the rest of the chain once, before the first query. For plugins that send their own queries.
  */
-    default void follow(Handler next) {}
+    default void setNext(QueryHandler next) {}
 
     /**
  * Optionally wraps the handler of a later plugin. Called for each later plugin while the chain is built.
- * @param link the plugin that {@code handler} invokes
+ * @param downstream the plugin that {@code handler} invokes
  */
-    default Handler watch(Plugin link, Handler handler) {
+    default QueryHandler wrapDownstream(Plugin downstream, QueryHandler handler) {
         return handler;
     }
 
     /**
  * Receives every completed exchange of the server block. Must be fast.
  */
-    default void observe(Exchange exchange) {}
+    default void observe(DnsExchange exchange) {}
 
     /**
  * Returns true if {@link #observe} should be called.
@@ -72,14 +72,14 @@ public interface Plugin {
     /**
  * Returns true if {@link #observe} should also be called for response cache hits, which are never errors.
  */
-    default boolean observesRepeats() {
+    default boolean observesCacheHits() {
         return observes();
     }
 
     /**
  * Receives a query on this plugin's listener that no server block handled; its zone is the root. Called on only one instance per plugin name.
  */
-    default void observeDropped(Exchange exchange) {}
+    default void observeDropped(DnsExchange exchange) {}
 
     /**
  * Returns true if the plugin also answers queries of class CHAOS.
@@ -98,7 +98,7 @@ public interface Plugin {
     /**
  * Returns true if a cheap check shows that this plugin will answer the query without blocking. The query then stays on the I/O thread, even if later plugins may block.
  */
-    default boolean answersAtOnce(Request request) {
+    default boolean answersWithoutBlocking(Request request) {
         return false;
     }
 }

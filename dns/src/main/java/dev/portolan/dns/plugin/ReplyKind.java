@@ -42,19 +42,19 @@ public enum ReplyKind {
     private static final int OPCODE_QUERY = 0;
 
     public static ReplyKind of(Query query, Reply reply) {
-        boolean transfer = query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
-        if (query.opcode() != OPCODE_QUERY || transfer) {
+        boolean isTransfer = query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
+        if (query.opcode() != OPCODE_QUERY || isTransfer) {
             return META;
         }
         return switch (reply.code()) {
-            case ResponseCode.NOERROR -> withoutError(reply);
+            case ResponseCode.NOERROR -> classifyNoError(reply);
             case ResponseCode.NXDOMAIN -> reply.answers().isEmpty() ? NAME_ERROR : OTHER_ERROR;
             case ResponseCode.SERVFAIL, ResponseCode.NOTIMP -> SERVER_ERROR;
             default -> OTHER_ERROR;
         };
     }
 
-    private static ReplyKind withoutError(Reply reply) {
+    private static ReplyKind classifyNoError(Reply reply) {
         if (!reply.answers().isEmpty()) {
             return POSITIVE;
         }

@@ -10,18 +10,18 @@ import java.util.Optional;
 
 /**
  * A DNS query and its context, as passed along the plugin chain.
- * @param arrival the client and the transport
+ * @param connectionInfo the client and the transport
  * @param zone the zone of the matching server block
  * @param metadata the values that plugins have attached
  * @param depth the nesting depth of internal lookups; 0 for a client's query
- * @param whole resolves internal lookups through all server blocks of the listener
+ * @param resolver resolves internal lookups through all server blocks of the listener
  */
 public record Request(
-        Query query, Arrival arrival, DomainName zone, Metadata metadata, int depth, Whole whole) {
+        Query query, ConnectionInfo connectionInfo, DomainName zone, QueryMetadata metadata, int depth, InternalResolver resolver) {
     /**
  * The limit on nested internal lookups, which ends CNAME loops.
  */
-    private static final int DEEPEST = 10;
+    private static final int MAX_LOOKUP_DEPTH = 10;
 
     /**
  * The addresses and transport of a query.
@@ -30,21 +30,21 @@ public record Request(
  * @param server the listener label in CoreDNS's format: {@code dns://:53}
  * @param headers the HTTP request headers, if any
  */
-    public record Arrival(
+    public record ConnectionInfo(
             InetSocketAddress client,
             InetSocketAddress local,
-            Transport transport,
+            DnsTransport transport,
             String server,
-            Headers headers) {
+            HttpHeaders headers) {
         /**
  * Creates an instance for a transport other than HTTP.
  */
-        public Arrival(
+        public ConnectionInfo(
                 InetSocketAddress client,
                 InetSocketAddress local,
-                Transport transport,
+                DnsTransport transport,
                 String server) {
-            this(client, local, transport, server, Headers.NONE);
+            this(client, local, transport, server, HttpHeaders.NONE);
         }
     }
 
@@ -52,8 +52,8 @@ public record Request(
  * A case-insensitive view of HTTP request headers.
  */
     @FunctionalInterface
-    public interface Headers {
-        Headers NONE = name -> Optional.empty();
+    public interface HttpHeaders {
+        HttpHeaders NONE = name -> Optional.empty();
 
         Optional<String> first(String name);
     }
@@ -62,56 +62,56 @@ public record Request(
  * A resolver that routes a plugin's own queries through all server blocks of the listener.
  */
     @FunctionalInterface
-    public interface Whole {
-        Reply answer(Query query, Arrival arrival, int depth);
+    public interface InternalResolver {
+        Reply resolve(Query query, ConnectionInfo connectionInfo, int depth);
 
-        Whole NOTHING =
-                (query, arrival, depth) -> Reply.failure(ResponseCode.REFUSED, "", "no server");
+        InternalResolver REFUSE_ALL =
+                (query, connectionInfo, depth) -> Reply.failure(ResponseCode.REFUSED, "", "no server");
     }
 
     public InetSocketAddress client() {
-        return arrival.client();
+        return connectionInfo.client();
     }
 
-    public Transport transport() {
-        return arrival.transport();
+    public DnsTransport transport() {
+        return connectionInfo.transport();
     }
 
     /**
  * Returns the listener label, such as {@code dns://:53}.
  */
     public String server() {
-        return arrival.server();
+        return connectionInfo.server();
     }
 
     /**
  * Returns a copy with another client address, and without metadata or HTTP headers.
  */
-    public Request from(InetSocketAddress other) {
-        var from = new Arrival(other, arrival.local(), arrival.transport(), arrival.server());
-        return new Request(query, from, zone, new Metadata(), depth, whole);
+    public Request withClient(InetSocketAddress newClient) {
+        var newConnection = new ConnectionInfo(newClient, connectionInfo.local(), connectionInfo.transport(), connectionInfo.server());
+        return new Request(query, newConnection, zone, new QueryMetadata(), depth, resolver);
     }
 
-    public Request withQuery(Query other) {
-        return new Request(other, arrival, zone, metadata, depth, whole);
+    public Request withQuery(Query newQuery) {
+        return new Request(newQuery, connectionInfo, zone, metadata, depth, resolver);
     }
 
     /**
  * Returns a copy for a thread that outlives this request. The copy uses TCP, so that the original client's UDP limit does not truncate the response.
  */
-    public Request inBackground() {
+    public Request forBackgroundTask() {
         var overTcp =
-                new Arrival(arrival.client(), arrival.local(), Transport.TCP, arrival.server());
-        return new Request(query, overTcp, zone, metadata.copy(), depth, whole);
+                new ConnectionInfo(connectionInfo.client(), connectionInfo.local(), DnsTransport.TCP, connectionInfo.server());
+        return new Request(query, overTcp, zone, metadata.copy(), depth, resolver);
     }
 
     /**
  * Resolves another name, such as a CNAME target, through the whole server as if the client had queried it.
  */
-    public Reply ask(DomainName name, int type) {
-        metadata.leadOn();
-        return depth >= DEEPEST
-                ? Reply.failure(ResponseCode.SERVFAIL, "", "more than " + DEEPEST + " nested lookups")
-                : whole.answer(query.about(name, type), arrival, depth + 1);
+    public Reply lookup(DomainName name, int type) {
+        metadata.markSubquery();
+        return depth >= MAX_LOOKUP_DEPTH
+                ? Reply.failure(ResponseCode.SERVFAIL, "", "more than " + MAX_LOOKUP_DEPTH + " nested lookups")
+                : resolver.resolve(query.withQuestion(name, type), connectionInfo, depth + 1);
     }
 }

@@ -12,14 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * A request counter with CoreDNS's labels: {@code server}, {@code view} and optionally {@code zone}.
  */
 public final class RequestCounter {
-    private record Zoned(String server, DomainName zone) {}
+    private record ServerAndZone(String server, DomainName zone) {}
 
     private final MeterRegistry registry;
     private final String view;
     private final String name;
     private final String description;
     private final Map<String, Counter> byServer = new ConcurrentHashMap<>();
-    private final Map<Zoned, Counter> byZone = new ConcurrentHashMap<>();
+    private final Map<ServerAndZone, Counter> byZone = new ConcurrentHashMap<>();
 
     /**
  * Creates a counter.
@@ -44,7 +44,7 @@ public final class RequestCounter {
  */
     public void increment(Request request, DomainName zone) {
         byZone.computeIfAbsent(
-                        new Zoned(request.server(), zone),
+                        new ServerAndZone(request.server(), zone),
                         key ->
                                 counter(key.server())
                                         .tag("zone", key.zone().lowerCase())

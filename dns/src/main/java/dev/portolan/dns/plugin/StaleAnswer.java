@@ -11,7 +11,7 @@ import dev.portolan.dns.wire.ResponseCode;
 public final class StaleAnswer {
     private static final int STALE_ANSWER = 3;
     private static final int STALE_NXDOMAIN = 19;
-    private static final long LONGEST_TTL = 30;
+    private static final long MAX_TTL_SECONDS = 30;
 
     private StaleAnswer() {}
 
@@ -34,7 +34,7 @@ public final class StaleAnswer {
  */
     public static Reply marked(Reply reply, String revision) {
         return reply.forThisClientOnly()
-                .withTtlAtMost(LONGEST_TTL)
+                .withTtlAtMost(MAX_TTL_SECONDS)
                 .with(
                         EdnsOption.extendedError(
                                 reply.code() == ResponseCode.NXDOMAIN

@@ -24,7 +24,7 @@ public final class WatchedFile<T> {
     private final Function<List<String>, T> parser;
     private volatile T value;
     private volatile FileTime modified = FileTime.fromMillis(0);
-    private volatile long length = -1;
+    private volatile long sizeBytes = -1;
 
     /**
  * Creates an instance without reading the file.
@@ -58,16 +58,16 @@ public final class WatchedFile<T> {
  * Reads the file, and polls it until the returned handle is closed.
  */
     public AutoCloseable start() {
-        read();
-        Thread thread = Thread.ofVirtual().name("dns-file").start(this::keepReading);
+        reloadIfChanged();
+        Thread thread = Thread.ofVirtual().name("dns-file").start(this::poll);
         return thread::interrupt;
     }
 
-    private void keepReading() {
+    private void poll() {
         try {
             while (!interval.isZero()) {
                 Thread.sleep(interval);
-                read();
+                reloadIfChanged();
             }
         } catch (InterruptedException e) {
             log.debug("event=dns.file.left path={}", path);
@@ -77,17 +77,17 @@ public final class WatchedFile<T> {
     /**
  * Reads the file if its size or modification time has changed.
  */
-    public void read() {
+    public void reloadIfChanged() {
         try {
             if (!Files.isRegularFile(path)) {
                 log.debug("event=dns.file.missing path={}", path);
                 return;
             }
-            var now = Files.readAttributes(path, BasicFileAttributes.class);
-            if (now.size() != length || !now.lastModifiedTime().equals(modified)) {
+            var attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (attributes.size() != sizeBytes || !attributes.lastModifiedTime().equals(modified)) {
                 value = parser.apply(Files.readAllLines(path, StandardCharsets.UTF_8));
-                length = now.size();
-                modified = now.lastModifiedTime();
+                sizeBytes = attributes.size();
+                modified = attributes.lastModifiedTime();
             }
         } catch (IOException | IllegalArgumentException e) {
             log.warn("event=dns.file.unreadable path={} detail=\"{}\"", path, e.toString());

@@ -1,9 +1,9 @@
 package dev.portolan.dns.server;
 
 import dev.portolan.dns.plugin.HttpLimits;
-import dev.portolan.dns.plugin.Listening;
-import dev.portolan.dns.plugin.tls.Credentials;
-import dev.portolan.dns.plugin.tls.ServerTls;
+import dev.portolan.dns.plugin.ListenerOptions;
+import dev.portolan.dns.plugin.tls.DnsTlsCredentials;
+import dev.portolan.dns.plugin.tls.ReloadingTlsConfig;
 
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -41,11 +41,11 @@ import java.util.function.Function;
 /**
  * An HTTP/1.1 and HTTP/2 listener for DNS over HTTPS or gRPC, with its own Vert.x instance. Serves requests as soon as it is open.
  */
-final class HttpListener implements Listener {
+final class HttpListener implements DnsListener {
     private static final Logger log = LoggerFactory.getLogger(HttpListener.class);
-    private static final Duration START_WAIT = Duration.ofSeconds(30);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
-    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long UNLIMITED = 0xffff_ffffL;
 
     private final Vertx vertx;
@@ -56,24 +56,24 @@ final class HttpListener implements Listener {
     private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
 
     private final InetSocketAddress address;
-    private final Function<Listening, HttpLimits> which;
-    private final HttpConnections connections = new HttpConnections();
-    private volatile Duration read;
+    private final Function<ListenerOptions, HttpLimits> limitsSelector;
+    private final HttpConnectionTracker connections = new HttpConnectionTracker();
+    private volatile Duration readTimeout;
     private volatile HttpLimits limits;
-    private volatile Optional<ServerTls> tls;
-    private volatile Optional<Credentials> credentials;
+    private volatile Optional<ReloadingTlsConfig> tls;
+    private volatile Optional<DnsTlsCredentials> credentials;
 
     private HttpListener(
-            InetSocketAddress wanted,
-            Listening how,
-            Function<Listening, HttpLimits> which,
-            Function<Vertx, Handler<HttpServerRequest>> handler)
+            InetSocketAddress bindAddress,
+            ListenerOptions listenerOptions,
+            Function<ListenerOptions, HttpLimits> limitsSelector,
+            Function<Vertx, Handler<HttpServerRequest>> handlerFactory)
             throws IOException {
-        this.which = which;
-        this.limits = which.apply(how);
-        this.read = how.read();
-        this.tls = how.tls();
-        this.credentials = tls.map(ServerTls::current);
+        this.limitsSelector = limitsSelector;
+        this.limits = limitsSelector.apply(listenerOptions);
+        this.readTimeout = listenerOptions.readTimeout();
+        this.tls = listenerOptions.tls();
+        this.credentials = tls.map(ReloadingTlsConfig::current);
         this.vertx =
                 Vertx.vertx(
                         new VertxOptions()
@@ -82,22 +82,22 @@ final class HttpListener implements Listener {
                                         new FileSystemOptions()
                                                 .setFileCachingEnabled(false)
                                                 .setClassPathResolvingEnabled(false)));
-        Handler<HttpServerRequest> answering = handler.apply(vertx);
-        Handler<HttpServerRequest> requests =
+        Handler<HttpServerRequest> delegate = handlerFactory.apply(vertx);
+        Handler<HttpServerRequest> requestHandler =
                 request -> {
-                    connections.asks(request);
-                    answerWhenWritable(request, answering);
+                    connections.trackRequest(request);
+                    answerWhenWritable(request, delegate);
                 };
         try {
-            listen(wanted, options(how), requests);
+            listen(bindAddress, serverOptions(listenerOptions), requestHandler);
         } catch (IOException e) {
             vertx.close();
             throw e;
         }
-        this.address = new InetSocketAddress(wanted.getAddress(), servers.getFirst().actualPort());
-        vertx.setPeriodic(WATCH_INTERVAL.toMillis(), timer -> connections.closeSlow(read));
+        this.address = new InetSocketAddress(bindAddress.getAddress(), servers.getFirst().actualPort());
+        vertx.setPeriodic(TIMEOUT_CHECK_INTERVAL.toMillis(), timer -> connections.closeTimedOut(readTimeout));
         vertx.setPeriodic(
-                ServerTls.LOOK.toMillis(), timer -> vertx.executeBlocking(() -> renew(), false));
+                ReloadingTlsConfig.RELOAD_INTERVAL.toMillis(), timer -> vertx.executeBlocking(() -> reloadCertificate(), false));
     }
 
     /**
@@ -105,16 +105,16 @@ final class HttpListener implements Listener {
      * unanswered, and would otherwise queue any number of responses for a client that reads none.
      */
     private static void answerWhenWritable(
-            HttpServerRequest request, Handler<HttpServerRequest> answering) {
+            HttpServerRequest request, Handler<HttpServerRequest> delegate) {
         if (request.version() == HttpVersion.HTTP_2 || !request.response().writeQueueFull()) {
-            answering.handle(request);
+            delegate.handle(request);
             return;
         }
         request.pause();
         request.response()
                 .drainHandler(_ -> {
                     request.response().drainHandler(null);
-                    answering.handle(request);
+                    delegate.handle(request);
                     request.resume();
                 });
     }
@@ -123,43 +123,43 @@ final class HttpListener implements Listener {
  * Starts one server per event loop. Vert.x distributes connections among them.
  */
     private void listen(
-            InetSocketAddress wanted,
+            InetSocketAddress bindAddress,
             HttpServerOptions options,
-            Handler<HttpServerRequest> requests)
+            Handler<HttpServerRequest> requestHandler)
             throws IOException {
         SocketAddress shared =
-                wanted.getPort() == 0
-                        ? SocketAddress.sharedRandomPort(1, wanted.getAddress().getHostAddress())
-                        : SocketAddress.inetSocketAddress(wanted);
+                bindAddress.getPort() == 0
+                        ? SocketAddress.sharedRandomPort(1, bindAddress.getAddress().getHostAddress())
+                        : SocketAddress.inetSocketAddress(bindAddress);
         await(
                 vertx.deployVerticle(
                         () ->
                                 context -> {
                                     HttpServer server =
                                             vertx.createHttpServer(options)
-                                                    .connectionHandler(this::connected)
-                                                    .requestHandler(requests);
+                                                    .connectionHandler(this::onConnect)
+                                                    .requestHandler(requestHandler);
                                     servers.add(server);
                                     return server.listen(shared);
                                 },
                         new DeploymentOptions()
                                 .setInstances(Runtime.getRuntime().availableProcessors())),
-                START_WAIT);
+                START_TIMEOUT);
     }
 
     /**
  * Binds the address and starts to serve.
- * @param which selects the HTTPS or the gRPC limits
- * @param handler creates the request handler, which runs on an event loop
+ * @param limitsSelector selects the HTTPS or the gRPC limits
+ * @param handlerFactory creates the request handler, which runs on an event loop
  * @throws IOException if the address cannot be bound
  */
     static HttpListener open(
-            InetSocketAddress wanted,
-            Listening how,
-            Function<Listening, HttpLimits> which,
-            Function<Vertx, Handler<HttpServerRequest>> handler)
+            InetSocketAddress bindAddress,
+            ListenerOptions listenerOptions,
+            Function<ListenerOptions, HttpLimits> limitsSelector,
+            Function<Vertx, Handler<HttpServerRequest>> handlerFactory)
             throws IOException {
-        return new HttpListener(wanted, how, which, handler);
+        return new HttpListener(bindAddress, listenerOptions, limitsSelector, handlerFactory);
     }
 
     @Override
@@ -171,19 +171,19 @@ final class HttpListener implements Listener {
     public void start() {}
 
     @Override
-    public void prepare(Listening next) throws IOException {
-        if (next.tls().isPresent() != tls.isPresent()) {
+    public void prepareOptions(ListenerOptions newOptions) throws IOException {
+        if (newOptions.tls().isPresent() != tls.isPresent()) {
             throw new IOException(
                     "TLS cannot be turned on or off while the port is open: restart the server");
         }
     }
 
     @Override
-    public void serve(Listening next) {
-        limits = which.apply(next);
-        read = next.read();
-        tls = next.tls();
-        renew();
+    public void applyOptions(ListenerOptions newOptions) {
+        limits = limitsSelector.apply(newOptions);
+        readTimeout = newOptions.readTimeout();
+        tls = newOptions.tls();
+        reloadCertificate();
     }
 
     @Override
@@ -191,23 +191,23 @@ final class HttpListener implements Listener {
         try {
             await(
                     Future.join(
-                            servers.stream().map(server -> server.shutdown(CLOSE_WAIT)).toList()),
-                    CLOSE_WAIT.multipliedBy(2));
+                            servers.stream().map(server -> server.shutdown(CLOSE_TIMEOUT)).toList()),
+                    CLOSE_TIMEOUT.multipliedBy(2));
         } finally {
-            await(vertx.close(), CLOSE_WAIT);
+            await(vertx.close(), CLOSE_TIMEOUT);
         }
     }
 
     /**
  * Applies a changed certificate to new connections. Returns true if it changed.
  */
-    private synchronized boolean renew() {
-        Optional<Credentials> now = tls.map(ServerTls::current);
-        if (now.equals(credentials)) {
+    private synchronized boolean reloadCertificate() {
+        Optional<DnsTlsCredentials> current = tls.map(ReloadingTlsConfig::current);
+        if (current.equals(credentials)) {
             return false;
         }
-        credentials = now;
-        ServerSSLOptions options = tlsOptions(tls.orElseThrow(), now.orElseThrow());
+        credentials = current;
+        ServerSSLOptions options = tlsOptions(tls.orElseThrow(), current.orElseThrow());
         for (HttpServer server : servers) {
             server.updateSSLOptions(options)
                     .onFailure(e ->
@@ -219,66 +219,66 @@ final class HttpListener implements Listener {
         return true;
     }
 
-    private void connected(HttpConnection connection) {
-        HttpLimits now = limits;
-        boolean hasRoom = connections.opened(connection, now.connections());
-        connection.closeHandler(closed -> connections.closed(connection));
+    private void onConnect(HttpConnection connection) {
+        HttpLimits current = limits;
+        boolean accepted = connections.tryAdd(connection, current.maxConnections());
+        connection.closeHandler(closed -> connections.remove(connection));
         connection.exceptionHandler(
                 e -> log.debug("event=dns.http.closed detail={}", e.toString()));
-        if (!hasRoom) {
+        if (!accepted) {
             connection.close();
         } else if (connection.protocolVersion() == HttpVersion.HTTP_2) {
-            connection.updateSettings(streams(now));
+            connection.updateSettings(http2Settings(current));
         }
     }
 
-    private HttpServerOptions options(Listening how) {
+    private HttpServerOptions serverOptions(ListenerOptions listenerOptions) {
         var options =
                 new HttpServerOptions()
-                        .setIdleTimeout((int) HttpConnections.IDLE.toSeconds())
-                        .setInitialSettings(streams(limits));
-        if (how.tls().isPresent()) {
-            ServerSSLOptions secure = tlsOptions(how.tls().get(), credentials.orElseThrow());
+                        .setIdleTimeout((int) HttpConnectionTracker.IDLE_TIMEOUT.toSeconds())
+                        .setInitialSettings(http2Settings(limits));
+        if (listenerOptions.tls().isPresent()) {
+            ServerSSLOptions sslOptions = tlsOptions(listenerOptions.tls().get(), credentials.orElseThrow());
             if (OpenSSLEngineOptions.isAlpnAvailable()) {
                 options.setSslEngineOptions(new OpenSSLEngineOptions());
             }
             options.setSsl(true)
                     .setUseAlpn(true)
-                    .setKeyCertOptions(secure.getKeyCertOptions())
-                    .setTrustOptions(secure.getTrustOptions())
-                    .setClientAuth(secure.getClientAuth());
+                    .setKeyCertOptions(sslOptions.getKeyCertOptions())
+                    .setTrustOptions(sslOptions.getTrustOptions())
+                    .setClientAuth(sslOptions.getClientAuth());
         }
         return options;
     }
 
-    private static Http2Settings streams(HttpLimits limits) {
+    private static Http2Settings http2Settings(HttpLimits limits) {
         return new Http2Settings()
-                .setMaxConcurrentStreams(limits.streams() == 0 ? UNLIMITED : limits.streams());
+                .setMaxConcurrentStreams(limits.maxStreams() == 0 ? UNLIMITED : limits.maxStreams());
     }
 
-    private static ServerSSLOptions tlsOptions(ServerTls tls, Credentials credentials) {
+    private static ServerSSLOptions tlsOptions(ReloadingTlsConfig tls, DnsTlsCredentials credentials) {
         return new ServerSSLOptions()
                 .setUseAlpn(true)
                 .setApplicationLayerProtocols(List.of("h2", "http/1.1"))
                 .setKeyCertOptions(KeyCertOptions.wrap(credentials.keys()))
                 .setTrustOptions(TrustOptions.wrap(credentials.trust()))
                 .setClientAuth(
-                        switch (tls.clients().asked()) {
-                            case NO -> ClientAuth.NONE;
-                            case IF_THERE -> ClientAuth.REQUEST;
-                            case YES -> ClientAuth.REQUIRED;
+                        switch (tls.clientAuth().requirement()) {
+                            case NONE -> ClientAuth.NONE;
+                            case OPTIONAL -> ClientAuth.REQUEST;
+                            case REQUIRED -> ClientAuth.REQUIRED;
                         });
     }
 
-    private static void await(Future<?> future, Duration atMost) throws IOException {
+    private static void await(Future<?> future, Duration timeout) throws IOException {
         try {
             future.toCompletionStage()
                     .toCompletableFuture()
-                    .get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            throw new IOException("timed out after " + atMost, e);
+            throw new IOException("timed out after " + timeout, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

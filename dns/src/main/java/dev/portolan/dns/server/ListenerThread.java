@@ -1,6 +1,6 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.MustWait;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 
 import io.vertx.core.Context;
 
@@ -15,11 +15,11 @@ final class ListenerThread extends Thread {
 
     /**
  * Checks that the current thread may block. Call this before a blocking operation.
- * @throws MustWait on a listener thread or a Vert.x event loop
+ * @throws WouldBlockSignal on a listener thread or a Vert.x event loop
  */
-    static void refuseToWait() {
+    static void checkBlockingAllowed() {
         if (Thread.currentThread() instanceof ListenerThread || Context.isOnEventLoopThread()) {
-            throw new MustWait();
+            throw new WouldBlockSignal();
         }
     }
 }

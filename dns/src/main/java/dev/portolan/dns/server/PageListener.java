@@ -2,7 +2,7 @@ package dev.portolan.dns.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.dns.plugin.ServerParts.PageContent;
+import dev.portolan.dns.plugin.ServerContext.HttpContent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ final class PageListener implements AutoCloseable {
     private static final Pattern REQUEST_LINE =
             Pattern.compile("([A-Z]+) (?:http://[^/ ]*)?(/[^? ]*+)[^ ]* HTTP/1\\.[01]\r?\n");
 
-    private final Map<String, Supplier<PageContent>> pages = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<HttpContent>> pages = new ConcurrentHashMap<>();
     private final ServerSocket socket;
     private final Thread acceptor;
 
@@ -56,7 +56,7 @@ final class PageListener implements AutoCloseable {
         return (InetSocketAddress) socket.getLocalSocketAddress();
     }
 
-    void serve(String path, Supplier<PageContent> content) {
+    void serve(String path, Supplier<HttpContent> content) {
         pages.put(path, content);
     }
 
@@ -79,13 +79,13 @@ final class PageListener implements AutoCloseable {
             var input = new BufferedInputStream(connection.getInputStream());
             Matcher request = REQUEST_LINE.matcher(readHead(input));
             boolean valid = request.lookingAt();
-            PageContent content =
+            HttpContent content =
                     valid
                             ? pages.getOrDefault(
                                             request.group(2),
-                                            () -> PageContent.text(404, "not found\n"))
+                                            () -> HttpContent.text(404, "not found\n"))
                                     .get()
-                            : PageContent.text(400, "bad request\n");
+                            : HttpContent.text(400, "bad request\n");
             write(
                     content,
                     !valid || !request.group(1).equals("HEAD"),
@@ -114,7 +114,7 @@ final class PageListener implements AutoCloseable {
         return "";
     }
 
-    private static void write(PageContent content, boolean withBody, OutputStream output)
+    private static void write(HttpContent content, boolean withBody, OutputStream output)
             throws IOException {
         byte[] body = content.body().getBytes(UTF_8);
         String head =

@@ -14,12 +14,12 @@ import java.util.Arrays;
  * A generator and verifier of DNS server cookies. Uses the RFC 9018 format, so that other implementations behind the same address accept them: SipHash-2-4 over the client cookie, a timestamp and the client address. Thread-safe.
  */
 final class ServerCookies {
-    private static final int CLIENT = 8;
-    private static final int WHOLE = 24;
-    private static final int HASHED = 16;
+    private static final int CLIENT_COOKIE_BYTES = 8;
+    private static final int FULL_COOKIE_BYTES = 24;
+    private static final int HASH_OFFSET = 16;
     private static final int VERSION = 1;
-    private static final int OLDEST = 3600;
-    private static final int NEWEST = 300;
+    private static final int MAX_AGE_SECONDS = 3600;
+    private static final int MAX_CLOCK_SKEW_SECONDS = 300;
 
     private final byte[] secret;
     private final InstantSource clock;
@@ -35,11 +35,11 @@ final class ServerCookies {
     /**
  * The result of checking a query's cookie.
  */
-    enum Verdict {
+    enum Validity {
         /**
  * Issued to this client address by a server with the same secret.
  */
-        GOOD,
+        VALID,
         /**
  * The server cookie is missing, expired or wrong.
  */
@@ -50,39 +50,39 @@ final class ServerCookies {
         MALFORMED
     }
 
-    Verdict check(EdnsOption option, byte[] client) {
+    Validity check(EdnsOption option, byte[] clientAddress) {
         byte[] cookie = option.data();
-        if (cookie.length != CLIENT && (cookie.length < 2 * CLIENT || cookie.length > 5 * CLIENT)) {
-            return Verdict.MALFORMED;
+        if (cookie.length != CLIENT_COOKIE_BYTES && (cookie.length < 2 * CLIENT_COOKIE_BYTES || cookie.length > 5 * CLIENT_COOKIE_BYTES)) {
+            return Validity.MALFORMED;
         }
-        if (cookie.length != WHOLE || cookie[CLIENT] != VERSION) {
-            return Verdict.UNKNOWN;
+        if (cookie.length != FULL_COOKIE_BYTES || cookie[CLIENT_COOKIE_BYTES] != VERSION) {
+            return Validity.UNKNOWN;
         }
-        int age = now() - ByteBuffer.wrap(cookie).getInt(CLIENT + 4);
-        boolean isOurs =
-                age <= OLDEST
-                        && age >= -NEWEST
+        int ageSeconds = nowSeconds() - ByteBuffer.wrap(cookie).getInt(CLIENT_COOKIE_BYTES + 4);
+        boolean isValid =
+                ageSeconds <= MAX_AGE_SECONDS
+                        && ageSeconds >= -MAX_CLOCK_SKEW_SECONDS
                         && MessageDigest.isEqual(
-                                hash(cookie, client), Arrays.copyOfRange(cookie, HASHED, WHOLE));
-        return isOurs ? Verdict.GOOD : Verdict.UNKNOWN;
+                                hash(cookie, clientAddress), Arrays.copyOfRange(cookie, HASH_OFFSET, FULL_COOKIE_BYTES));
+        return isValid ? Validity.VALID : Validity.UNKNOWN;
     }
 
     /**
  * Returns an option with the client cookie followed by a fresh server cookie.
  */
-    EdnsOption give(EdnsOption asked, byte[] client) {
-        byte[] cookie = Arrays.copyOf(Arrays.copyOf(asked.data(), CLIENT), WHOLE);
-        cookie[CLIENT] = VERSION;
-        ByteBuffer.wrap(cookie).putInt(CLIENT + 4, now()).put(HASHED, hash(cookie, client));
+    EdnsOption issue(EdnsOption queryCookie, byte[] clientAddress) {
+        byte[] cookie = Arrays.copyOf(Arrays.copyOf(queryCookie.data(), CLIENT_COOKIE_BYTES), FULL_COOKIE_BYTES);
+        cookie[CLIENT_COOKIE_BYTES] = VERSION;
+        ByteBuffer.wrap(cookie).putInt(CLIENT_COOKIE_BYTES + 4, nowSeconds()).put(HASH_OFFSET, hash(cookie, clientAddress));
         return new EdnsOption(EdnsOption.COOKIE, cookie);
     }
 
-    private byte[] hash(byte[] cookie, byte[] client) {
+    private byte[] hash(byte[] cookie, byte[] clientAddress) {
         var hash = new SipHash();
         hash.init(new KeyParameter(secret));
-        hash.update(cookie, 0, HASHED);
-        hash.update(client, 0, client.length);
-        byte[] result = new byte[CLIENT];
+        hash.update(cookie, 0, HASH_OFFSET);
+        hash.update(clientAddress, 0, clientAddress.length);
+        byte[] result = new byte[CLIENT_COOKIE_BYTES];
         hash.doFinal(result, 0);
         return result;
     }
@@ -90,7 +90,7 @@ final class ServerCookies {
     /**
  * Returns the epoch seconds modulo 2^32. Comparing by subtraction handles the wraparound.
  */
-    private int now() {
+    private int nowSeconds() {
         return (int) clock.instant().getEpochSecond();
     }
 }

@@ -1,25 +1,25 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Listening;
-import dev.portolan.dns.plugin.ServerParts;
+import dev.portolan.dns.plugin.ListenerOptions;
+import dev.portolan.dns.plugin.ServerContext;
 
 import java.util.Map;
 
 /**
  * A validated Corefile, ready to serve but without open sockets.
  * @param routers the router of each listen address
- * @param listening the options of each listen address
- * @param parts the tasks, endpoints and settings that the plugins registered
+ * @param listenerOptions the options of each listen address
+ * @param context the tasks, endpoints and settings that the plugins registered
  */
 record ServerPlan(
         Map<ListenAddress, ZoneRouter> routers,
-        Map<ListenAddress, Listening> listening,
-        ServerParts parts) {
+        Map<ListenAddress, ListenerOptions> listenerOptions,
+        ServerContext context) {
     ServerPlan {
-        listening = Map.copyOf(listening);
+        listenerOptions = Map.copyOf(listenerOptions);
     }
 
-    Listening listening(ListenAddress address) {
-        return listening.getOrDefault(address, Listening.DEFAULT);
+    ListenerOptions listenerOptions(ListenAddress address) {
+        return listenerOptions.getOrDefault(address, ListenerOptions.DEFAULT);
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Listening;
-import dev.portolan.dns.socket.Link;
+import dev.portolan.dns.plugin.ListenerOptions;
+import dev.portolan.dns.socket.NonBlockingStream;
 import dev.portolan.dns.wire.ReplyEncoder;
 
 import org.slf4j.Logger;
@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A DNS connection over TCP or TLS (RFC 7766). Non-blocking queries are answered in order, with one write for each batch of pipelined queries. Queries that may block run on virtual threads ({@link TcpAnswers}) and are answered out of order.
+ * A DNS connection over TCP or TLS (RFC 7766). Non-blocking queries are answered in order, with one write for each batch of pipelined queries. Queries that may block run on virtual threads ({@link TcpQueryDispatcher}) and are answered out of order.
  * 
- * <p>Reading pauses while the client does not read its responses ({@link TcpReplies}) or has too many queries in flight. Confined to the event loop.
+ * <p>Reading pauses while the client does not read its responses ({@link TcpResponseWriter}) or has too many queries in flight. Confined to the event loop.
  */
 final class TcpConnection {
     /**
@@ -31,104 +31,104 @@ final class TcpConnection {
     /**
  * The size of the length field before each message (RFC 1035 §4.2.2).
  */
-    static final int PREFIX = 2;
+    static final int LENGTH_PREFIX_BYTES = 2;
 
     private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
-    private static final Duration CROWDED_IDLE = Duration.ofSeconds(1);
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final Duration IDLE_TIMEOUT_UNDER_LOAD = Duration.ofSeconds(1);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /**
  * The state that all connections of a listener share.
- * @param open the number of open connections
+ * @param openConnections the number of open connections
  */
-    record Surroundings(Endpoint.Answering answering, AtomicInteger open) {
-        Responder responder() {
-            return answering.responder();
+    record SharedState(PlainDnsListener.ListenerContext context, AtomicInteger openConnections) {
+        QueryResponder responder() {
+            return context.responder();
         }
 
-        Encoders encoders() {
-            return answering.encoders();
+        EncoderPool encoders() {
+            return context.encoders();
         }
 
         /**
  * Returns the idle timeout, which is shortened above half the connection limit.
  */
-        Duration idle(Listening how) {
-            boolean isShort = isCrowded() && how.idle().compareTo(CROWDED_IDLE) > 0;
-            return isShort ? CROWDED_IDLE : how.idle();
+        Duration idleTimeout(ListenerOptions options) {
+            boolean shorten = isUnderLoad() && options.idleTimeout().compareTo(IDLE_TIMEOUT_UNDER_LOAD) > 0;
+            return shorten ? IDLE_TIMEOUT_UNDER_LOAD : options.idleTimeout();
         }
 
-        private boolean isCrowded() {
-            return open.get() > TcpListener.MAX_CONNECTIONS / 2;
+        private boolean isUnderLoad() {
+            return openConnections.get() > TcpListener.MAX_CONNECTIONS / 2;
         }
     }
 
     private final SocketChannel channel;
-    private final Link link;
-    private final Listening how;
-    private final Surroundings around;
-    private final TcpLoop loop;
-    private final TcpLoop.Desk desk;
+    private final NonBlockingStream stream;
+    private final ListenerOptions options;
+    private final SharedState shared;
+    private final TcpEventLoop loop;
+    private final TcpEventLoop.ScratchBuffers buffers;
     private final InetSocketAddress client;
-    private final TcpAnswers answers;
-    private final TcpReplies replies;
+    private final TcpQueryDispatcher dispatcher;
+    private final TcpResponseWriter writer;
     private final SelectionKey key;
 
     /**
  * Input that is not yet processed: a partial query, or queries held back by backpressure.
  */
-    private ByteBuffer rest = NOTHING;
+    private ByteBuffer pendingInput = EMPTY;
 
     /**
  * The number of queries read so far.
  */
-    private int asked;
+    private int queryCount;
 
     /**
  * True once the client has closed its side of the connection.
  */
-    private boolean heardAll;
+    private boolean inputClosed;
 
     /**
  * True if the connection accepts no more queries and closes after those in flight.
  */
-    private boolean isEnding;
+    private boolean isDraining;
 
     /**
  * The {@link System#nanoTime} of the last activity.
  */
-    private long silentSince = System.nanoTime();
+    private long idleSinceNanos = System.nanoTime();
 
     private TcpConnection(
-            SocketChannel channel, Link link, Listening how, Surroundings around, TcpLoop loop)
+            SocketChannel channel, NonBlockingStream stream, ListenerOptions options, SharedState shared, TcpEventLoop loop)
             throws IOException {
         this.channel = channel;
-        this.link = link;
-        this.how = how;
-        this.around = around;
+        this.stream = stream;
+        this.options = options;
+        this.shared = shared;
         this.loop = loop;
-        this.desk = loop.desk();
+        this.buffers = loop.buffers();
         this.client = (InetSocketAddress) channel.getRemoteAddress();
         var local = (InetSocketAddress) channel.getLocalAddress();
-        this.answers = new TcpAnswers(this, client, local, how, around, loop);
-        this.replies = new TcpReplies(link);
-        this.key = loop.watch(channel, SelectionKey.OP_READ, this::proceed);
+        this.dispatcher = new TcpQueryDispatcher(this, client, local, options, shared, loop);
+        this.writer = new TcpResponseWriter(stream);
+        this.key = loop.register(channel, SelectionKey.OP_READ, this::processIo);
     }
 
     /**
  * Registers a connection with the loop, which serves it until the client closes it, times out, or sends a message that is not a query.
- * @param link the plaintext or TLS stream on the channel
+ * @param stream the plaintext or TLS stream on the channel
  */
     static void serve(
-            SocketChannel channel, Link link, Listening how, Surroundings around, TcpLoop loop)
+            SocketChannel channel, NonBlockingStream stream, ListenerOptions options, SharedState shared, TcpEventLoop loop)
             throws IOException {
         try {
-            var connection = new TcpConnection(channel, link, how, around, loop);
-            around.open().incrementAndGet();
+            var connection = new TcpConnection(channel, stream, options, shared, loop);
+            shared.openConnections().incrementAndGet();
             loop.add(connection);
         } catch (IOException e) {
             try (channel) {
-                link.end();
+                stream.shutdown();
             }
             throw e;
         }
@@ -137,15 +137,15 @@ final class TcpConnection {
     /**
  * Flushes, reads and answers as much as possible without blocking, then updates the selector interest.
  */
-    private void proceed() {
+    private void processIo() {
         try {
-            if (replies.areFetched()) {
-                answerRest();
+            if (writer.flush()) {
+                readAndAnswer();
             }
-            if (isEnding && answers.waiting() == 0 && replies.areFetched()) {
+            if (isDraining && dispatcher.inFlight() == 0 && writer.flush()) {
                 close();
             } else if (channel.isOpen()) {
-                await();
+                updateInterestOps();
             }
         } catch (IOException e) {
             log.debug("event=dns.tcp.closed client={} detail={}", client, e.toString());
@@ -156,68 +156,68 @@ final class TcpConnection {
         }
     }
 
-    private void await() {
+    private void updateInterestOps() {
         int operations =
-                replies.areStuck()
+                writer.isBlocked()
                         ? SelectionKey.OP_WRITE
-                        : heardAll || !takesMore() ? 0 : SelectionKey.OP_READ;
+                        : inputClosed || !acceptsQueries() ? 0 : SelectionKey.OP_READ;
         if (key.interestOps() != operations) {
             key.interestOps(operations);
         }
     }
 
-    private boolean takesMore() {
-        return !isEnding && answers.waiting() < MAX_WAITING && !replies.areStuck();
+    private boolean acceptsQueries() {
+        return !isDraining && dispatcher.inFlight() < MAX_WAITING && !writer.isBlocked();
     }
 
     /**
  * Answers the pending input first, then reads and answers new queries.
  */
-    private void answerRest() throws IOException {
-        ByteBuffer input = desk.input.clear().put(rest);
-        rest = NOTHING;
+    private void readAndAnswer() throws IOException {
+        ByteBuffer input = buffers.input.clear().put(pendingInput);
+        pendingInput = EMPTY;
         answerAll(input.flip());
         input.compact();
-        if (takesMore() && !heardAll) {
-            heardAll = link.read(input) < 0;
+        if (acceptsQueries() && !inputClosed) {
+            inputClosed = stream.read(input) < 0;
             answerAll(input.flip());
             input.compact();
         }
         input.flip();
-        if (heardAll && takesMore()) {
-            isEnding = true;
+        if (inputClosed && acceptsQueries()) {
+            isDraining = true;
         }
-        if (!isEnding && input.hasRemaining()) {
-            rest = ByteBuffer.allocate(input.remaining()).put(input).flip();
+        if (!isDraining && input.hasRemaining()) {
+            pendingInput = ByteBuffer.allocate(input.remaining()).put(input).flip();
         }
     }
 
     private void answerAll(ByteBuffer input) throws IOException {
-        long received = System.nanoTime();
-        desk.output.clear();
-        while (takesMore() && hasMessage(input)) {
+        long receivedNanos = System.nanoTime();
+        buffers.output.clear();
+        while (acceptsQueries() && hasMessage(input)) {
             int length = input.getShort() & 0xffff;
-            input.get(desk.query, 0, length);
-            silentSince = received;
-            asked++;
-            boolean isQuery = answers.answer(length, received);
-            isEnding |= !isQuery || asked == how.tcpQueries();
-            if (desk.output.remaining() < PREFIX + ReplyEncoder.MAX_MESSAGE) {
-                replies.sendAll(desk.output);
+            input.get(buffers.query, 0, length);
+            idleSinceNanos = receivedNanos;
+            queryCount++;
+            boolean isQuery = dispatcher.answer(length, receivedNanos);
+            isDraining |= !isQuery || queryCount == options.maxTcpQueries();
+            if (buffers.output.remaining() < LENGTH_PREFIX_BYTES + ReplyEncoder.MAX_MESSAGE_BYTES) {
+                writer.sendAll(buffers.output);
             }
         }
-        replies.sendAll(desk.output);
+        writer.sendAll(buffers.output);
     }
 
     private static boolean hasMessage(ByteBuffer input) {
-        return input.remaining() >= PREFIX
-                && input.remaining() - PREFIX >= (input.getShort(input.position()) & 0xffff);
+        return input.remaining() >= LENGTH_PREFIX_BYTES
+                && input.remaining() - LENGTH_PREFIX_BYTES >= (input.getShort(input.position()) & 0xffff);
     }
 
     private void send(ByteBuffer message) {
         try {
             if (channel.isOpen()) {
-                replies.send(message);
+                writer.send(message);
             }
         } catch (IOException e) {
             log.debug("event=dns.tcp.unsent client={} detail={}", client, e.toString());
@@ -227,60 +227,60 @@ final class TcpConnection {
 
     /**
  * Sends a response from a virtual thread. Must run on the event loop.
- * @param fetched completes with true when the message is flushed, or with false if the connection closes
+ * @param flushed completes with true when the message is flushed, or with false if the connection closes
  */
-    void send(ByteBuffer message, CompletableFuture<Boolean> fetched) {
+    void send(ByteBuffer message, CompletableFuture<Boolean> flushed) {
         if (!channel.isOpen()) {
-            fetched.complete(false);
+            flushed.complete(false);
             return;
         }
-        replies.tellWhenFetched(fetched);
+        writer.notifyOnFlush(flushed);
         send(message);
-        proceed();
+        processIo();
     }
 
     /**
  * Resumes processing after a query has finished on a virtual thread.
  */
-    void answered() {
-        silentSince = System.nanoTime();
+    void onQueryCompleted() {
+        idleSinceNanos = System.nanoTime();
         if (channel.isOpen()) {
-            proceed();
+            processIo();
         }
     }
 
     /**
  * Closes the connection if the read, idle or write timeout has expired.
  */
-    void look(long now) {
-        Duration patience = asked == 0 ? how.read() : isEnding ? how.idle() : around.idle(how);
-        boolean isSilent = now - silentSince > patience.toNanos();
-        boolean isStuck = replies.areStuckForLongerThan(how.write(), now);
-        if (isStuck || (isSilent && (answers.waiting() == 0 || isEnding))) {
+    void checkTimeouts(long nowNanos) {
+        Duration timeout = queryCount == 0 ? options.readTimeout() : isDraining ? options.idleTimeout() : shared.idleTimeout(options);
+        boolean readTimedOut = nowNanos - idleSinceNanos > timeout.toNanos();
+        boolean writeTimedOut = writer.isBlockedLongerThan(options.writeTimeout(), nowNanos);
+        if (writeTimedOut || (readTimedOut && (dispatcher.inFlight() == 0 || isDraining))) {
             close();
-        } else if (isSilent && rest.hasRemaining() && answers.waiting() < MAX_WAITING) {
-            finish(); // The client stalled in the middle of a query.
+        } else if (readTimedOut && pendingInput.hasRemaining() && dispatcher.inFlight() < MAX_WAITING) {
+            drain(); // The client stalled in the middle of a query.
         }
     }
 
     /**
  * Returns the {@link System#nanoTime} at which the connection became idle, or empty while it is busy.
  */
-    OptionalLong awaitedSince() {
-        return answers.waiting() == 0 && !replies.areStuck()
-                ? OptionalLong.of(silentSince)
+    OptionalLong idleSince() {
+        return dispatcher.inFlight() == 0 && !writer.isBlocked()
+                ? OptionalLong.of(idleSinceNanos)
                 : OptionalLong.empty();
     }
 
     /**
  * Answers the queries received so far, and closes once none is in flight.
  */
-    void finish() {
-        proceed();
-        isEnding = true;
-        silentSince = System.nanoTime();
+    void drain() {
+        processIo();
+        isDraining = true;
+        idleSinceNanos = System.nanoTime();
         if (channel.isOpen()) {
-            proceed();
+            processIo();
         }
     }
 
@@ -289,12 +289,12 @@ final class TcpConnection {
             return;
         }
         try (channel) {
-            link.end();
+            stream.shutdown();
         } catch (IOException e) {
             log.debug("event=dns.tcp.close-failed client={} detail={}", client, e.toString());
         }
-        replies.giveUp();
-        around.open().decrementAndGet();
+        writer.abort();
+        shared.openConnections().decrementAndGet();
         loop.remove(this);
     }
 }

@@ -1,9 +1,9 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Listening;
-import dev.portolan.dns.socket.ClearLink;
-import dev.portolan.dns.socket.Link;
-import dev.portolan.dns.socket.TlsLink;
+import dev.portolan.dns.plugin.ListenerOptions;
+import dev.portolan.dns.socket.PlaintextStream;
+import dev.portolan.dns.socket.NonBlockingStream;
+import dev.portolan.dns.socket.TlsStream;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,77 +21,77 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A listener for DNS over TCP or TLS (RFC 7858) that distributes connections over a few {@link TcpLoop}s. Above half of {@link #MAX_CONNECTIONS}, the idle timeout is shortened. At the limit, a new connection evicts the longest idle one on its loop.
+ * A listener for DNS over TCP or TLS (RFC 7858) that distributes connections over a few {@link TcpEventLoop}s. Above half of {@link #MAX_CONNECTIONS}, the idle timeout is shortened. At the limit, a new connection evicts the longest idle one on its loop.
  */
-final class TcpListener implements Listener {
+final class TcpListener implements DnsListener {
     static final int MAX_CONNECTIONS = 4096;
 
     private static final Logger log = LoggerFactory.getLogger(TcpListener.class);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
-    private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
     private static final int BACKLOG = 1024;
     private static final int MAX_LOOPS = 8;
 
     private final ServerSocketChannel server;
     private final InetSocketAddress address;
-    private final List<TcpLoop> loops;
-    private final TcpConnection.Surroundings around;
-    private final boolean knowsTls;
+    private final List<TcpEventLoop> loops;
+    private final TcpConnection.SharedState shared;
+    private final boolean isTlsListener;
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile Listening how;
+    private volatile ListenerOptions options;
     private boolean started;
 
     /**
  * The round-robin position. Confined to the first loop, which accepts connections.
  */
-    private int next;
+    private int nextLoop;
 
     private TcpListener(
             ServerSocketChannel server,
-            List<TcpLoop> loops,
-            Endpoint.Answering answering,
-            boolean knowsTls,
-            Listening how)
+            List<TcpEventLoop> loops,
+            PlainDnsListener.ListenerContext context,
+            boolean isTlsListener,
+            ListenerOptions options)
             throws IOException {
         this.server = server;
         this.address = (InetSocketAddress) server.getLocalAddress();
         this.loops = List.copyOf(loops);
-        this.around = new TcpConnection.Surroundings(answering, connections);
-        this.knowsTls = knowsTls;
-        this.how = how;
+        this.shared = new TcpConnection.SharedState(context, connections);
+        this.isTlsListener = isTlsListener;
+        this.options = options;
     }
 
     /**
  * Binds a plaintext listener.
  */
-    static TcpListener open(InetSocketAddress address, Endpoint.Answering answering, Listening how)
+    static TcpListener open(InetSocketAddress address, PlainDnsListener.ListenerContext context, ListenerOptions options)
             throws IOException {
-        return open(address, answering, false, how);
+        return open(address, context, false, options);
     }
 
     /**
  * Binds a TLS listener, which uses plaintext if the options have no certificate.
  */
     static TcpListener openTls(
-            InetSocketAddress address, Endpoint.Answering answering, Listening how)
+            InetSocketAddress address, PlainDnsListener.ListenerContext context, ListenerOptions options)
             throws IOException {
-        return open(address, answering, true, how);
+        return open(address, context, true, options);
     }
 
     private static TcpListener open(
-            InetSocketAddress wanted, Endpoint.Answering answering, boolean knowsTls, Listening how)
+            InetSocketAddress bindAddress, PlainDnsListener.ListenerContext context, boolean isTlsListener, ListenerOptions options)
             throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            server.bind(wanted, BACKLOG);
+            server.bind(bindAddress, BACKLOG);
             int port = ((InetSocketAddress) server.getLocalAddress()).getPort();
-            List<TcpLoop> loops = new ArrayList<>();
+            List<TcpEventLoop> loops = new ArrayList<>();
             while (loops.size() < Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors())) {
-                loops.add(TcpLoop.open("dns-tcp-" + port + "-" + loops.size()));
+                loops.add(TcpEventLoop.open("dns-tcp-" + port + "-" + loops.size()));
             }
-            var listener = new TcpListener(server, loops, answering, knowsTls, how);
-            loops.getFirst().watch(server, SelectionKey.OP_ACCEPT, listener::accept);
+            var listener = new TcpListener(server, loops, context, isTlsListener, options);
+            loops.getFirst().register(server, SelectionKey.OP_ACCEPT, listener::accept);
             return listener;
         } catch (IOException e) {
             server.close();
@@ -107,15 +107,15 @@ final class TcpListener implements Listener {
     @Override
     public void start() {
         started = true;
-        loops.forEach(TcpLoop::start);
+        loops.forEach(TcpEventLoop::start);
     }
 
     @Override
-    public void prepare(Listening next) {}
+    public void prepareOptions(ListenerOptions newOptions) {}
 
     @Override
-    public void serve(Listening next) {
-        how = next;
+    public void applyOptions(ListenerOptions newOptions) {
+        options = newOptions;
     }
 
     @Override
@@ -124,9 +124,9 @@ final class TcpListener implements Listener {
         if (!started) {
             start(); // Only the event loops can release the port.
         }
-        loops.forEach(loop -> loop.finish(CLOSE_WAIT));
+        loops.forEach(loop -> loop.shutdown(CLOSE_TIMEOUT));
         try {
-            for (TcpLoop loop : loops) {
+            for (TcpEventLoop loop : loops) {
                 loop.join();
             }
         } catch (InterruptedException e) {
@@ -138,38 +138,38 @@ final class TcpListener implements Listener {
         try {
             SocketChannel client = server.accept();
             if (client != null) {
-                TcpLoop loop = loops.get(next);
-                next = (next + 1) % loops.size();
-                loop.execute(() -> serve(client, loop));
+                TcpEventLoop loop = loops.get(nextLoop);
+                nextLoop = (nextLoop + 1) % loops.size();
+                loop.execute(() -> register(client, loop));
             }
         } catch (IOException e) {
             if (server.isOpen()) {
                 log.warn("event=dns.tcp.accept-failed address={} detail={}", address, e.toString());
                 // Back off: the cause, such as a lack of file descriptors, does not go away
                 // immediately.
-                LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
+                LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
             }
         }
     }
 
-    private void serve(SocketChannel client, TcpLoop loop) {
-        Listening wanted = how;
+    private void register(SocketChannel client, TcpEventLoop loop) {
+        ListenerOptions currentOptions = options;
         try {
-            if (connections.get() >= MAX_CONNECTIONS && !loop.makeRoom()) {
+            if (connections.get() >= MAX_CONNECTIONS && !loop.evictIdleConnection()) {
                 client.close();
                 return;
             }
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            TcpConnection.serve(client, link(client, loop, wanted), wanted, around, loop);
+            TcpConnection.serve(client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
         } catch (IOException e) {
             log.debug("event=dns.tcp.closed detail={}", e.toString());
         }
     }
 
-    private Link link(SocketChannel client, TcpLoop loop, Listening wanted) throws IOException {
-        Link clear = new ClearLink(client);
-        return knowsTls && wanted.tls().isPresent()
-                ? new TlsLink(clear, wanted.tls().get().newEngine(), loop.desk().tls)
-                : clear;
+    private NonBlockingStream openStream(SocketChannel client, TcpEventLoop loop, ListenerOptions currentOptions) throws IOException {
+        NonBlockingStream plaintext = new PlaintextStream(client);
+        return isTlsListener && currentOptions.tls().isPresent()
+                ? new TlsStream(plaintext, currentOptions.tls().get().newEngine(), loop.buffers().tls)
+                : plaintext;
     }
 }

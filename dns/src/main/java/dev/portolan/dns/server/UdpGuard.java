@@ -1,8 +1,8 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.EdnsOption;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
@@ -25,20 +25,20 @@ final class UdpGuard {
             new Verdict(
                     Optional.of(Reply.failure(ResponseCode.FORMERR, "", "malformed cookie")),
                     Optional.empty());
-    private static final Reply SILENCE = Reply.silence("");
-    private static final Reply TO_TCP =
-            Reply.bare(ResponseCode.NOERROR, Flags.TRUNCATED, "", "too many replies");
+    private static final Reply DROP = Reply.drop("");
+    private static final Reply RETRY_OVER_TCP =
+            Reply.empty(ResponseCode.NOERROR, HeaderFlags.TRUNCATED, "", "too many replies");
 
     private final Optional<ServerCookies> cookies;
-    private final Optional<ReplyRate> rate;
-    private final AtomicInteger limited = new AtomicInteger();
+    private final Optional<ResponseRateLimiter> rateLimiter;
+    private final AtomicInteger limitedCount = new AtomicInteger();
     private final Counter dropped;
     private final Counter truncated;
 
     private UdpGuard(
-            Optional<ServerCookies> cookies, Optional<ReplyRate> rate, MeterRegistry registry) {
+            Optional<ServerCookies> cookies, Optional<ResponseRateLimiter> rateLimiter, MeterRegistry registry) {
         this.cookies = cookies;
-        this.rate = rate;
+        this.rateLimiter = rateLimiter;
         this.dropped = counter(registry, "dropped");
         this.truncated = counter(registry, "truncated");
     }
@@ -46,7 +46,7 @@ final class UdpGuard {
     /**
  * Returns a guard, or empty if both cookies and rate limiting are off.
  */
-    static Optional<UdpGuard> of(UdpSettings settings, Services services) {
+    static Optional<UdpGuard> of(UdpSettings settings, PluginServices services) {
         if (!settings.cookies() && settings.repliesPerSecond() == 0) {
             return Optional.empty();
         }
@@ -55,61 +55,61 @@ final class UdpGuard {
             byte[] secret =
                     settings.cookieSecret()
                             .map(HexFormat.of()::parseHex)
-                            .orElseGet(UdpGuard::secret);
+                            .orElseGet(UdpGuard::randomSecret);
             cookies = Optional.of(new ServerCookies(secret, services.clock()));
         }
-        Optional<ReplyRate> rate =
+        Optional<ResponseRateLimiter> rateLimiter =
                 settings.repliesPerSecond() == 0
                         ? Optional.empty()
                         : Optional.of(
-                                new ReplyRate(
+                                new ResponseRateLimiter(
                                         settings.repliesPerSecond(),
                                         new SecureRandom().nextLong(),
                                         System.nanoTime()));
-        return Optional.of(new UdpGuard(cookies, rate, services.registry()));
+        return Optional.of(new UdpGuard(cookies, rateLimiter, services.registry()));
     }
 
     /**
  * The result of checking a query.
- * @param instead the reply that replaces the answer; empty if the query is allowed
+ * @param rejection the reply that replaces the answer; empty if the query is allowed
  * @param cookie the cookie to add to the reply
  */
-    record Verdict(Optional<Reply> instead, Optional<EdnsOption> cookie) {}
+    record Verdict(Optional<Reply> rejection, Optional<EdnsOption> cookie) {}
 
     /**
  * Checks a UDP query. A valid cookie exempts it from the rate limit.
- * @param received the {@link System#nanoTime} at which the query arrived
+ * @param receivedNanos the {@link System#nanoTime} at which the query arrived
  */
-    Verdict judge(Query query, InetAddress client, long received) {
-        Optional<EdnsOption> asked = cookie(query);
-        if (asked.isEmpty()) {
-            return isWithinRate(client, received)
+    Verdict checkUdp(Query query, InetAddress client, long receivedNanos) {
+        Optional<EdnsOption> queryCookie = cookie(query);
+        if (queryCookie.isEmpty()) {
+            return tryAcquire(client, receivedNanos)
                     ? PASS
-                    : new Verdict(Optional.of(limited()), Optional.empty());
+                    : new Verdict(Optional.of(rateLimitedReply()), Optional.empty());
         }
         byte[] address = client.getAddress();
-        ServerCookies.Verdict verdict = cookies.get().check(asked.get(), address);
-        if (verdict == ServerCookies.Verdict.MALFORMED) {
+        ServerCookies.Validity validity = cookies.get().check(queryCookie.get(), address);
+        if (validity == ServerCookies.Validity.MALFORMED) {
             return MALFORMED;
         }
-        Optional<EdnsOption> given = Optional.of(cookies.get().give(asked.get(), address));
-        boolean isFree = verdict == ServerCookies.Verdict.GOOD || isWithinRate(client, received);
-        return new Verdict(isFree ? Optional.empty() : Optional.of(limited()), given);
+        Optional<EdnsOption> responseCookie = Optional.of(cookies.get().issue(queryCookie.get(), address));
+        boolean isAllowed = validity == ServerCookies.Validity.VALID || tryAcquire(client, receivedNanos);
+        return new Verdict(isAllowed ? Optional.empty() : Optional.of(rateLimitedReply()), responseCookie);
     }
 
     /**
  * Checks a TCP query, and issues a cookie if the query has one (RFC 7873 §5.2). No rate limit applies, because TCP verifies the source address.
  */
-    Verdict greet(Query query, InetAddress client) {
-        Optional<EdnsOption> asked = cookie(query);
-        if (asked.isEmpty()) {
+    Verdict checkTcp(Query query, InetAddress client) {
+        Optional<EdnsOption> queryCookie = cookie(query);
+        if (queryCookie.isEmpty()) {
             return PASS;
         }
         byte[] address = client.getAddress();
-        return cookies.get().check(asked.get(), address) == ServerCookies.Verdict.MALFORMED
+        return cookies.get().check(queryCookie.get(), address) == ServerCookies.Validity.MALFORMED
                 ? MALFORMED
                 : new Verdict(
-                        Optional.empty(), Optional.of(cookies.get().give(asked.get(), address)));
+                        Optional.empty(), Optional.of(cookies.get().issue(queryCookie.get(), address)));
     }
 
     private Optional<EdnsOption> cookie(Query query) {
@@ -121,29 +121,29 @@ final class UdpGuard {
     /**
  * Returns true, and counts the response, if the client's network is within the rate limit.
  */
-    boolean isWithinRate(InetAddress client, long received) {
-        return rate.isEmpty() || rate.get().allows(client, received);
+    boolean tryAcquire(InetAddress client, long receivedNanos) {
+        return rateLimiter.isEmpty() || rateLimiter.get().tryAcquire(client, receivedNanos);
     }
 
-    private Reply limited() {
-        if ((limited.getAndIncrement() & 1) == 0) {
+    private Reply rateLimitedReply() {
+        if ((limitedCount.getAndIncrement() & 1) == 0) {
             truncated.increment();
-            return TO_TCP;
+            return RETRY_OVER_TCP;
         }
         dropped.increment();
-        return SILENCE;
+        return DROP;
     }
 
-    private static byte[] secret() {
+    private static byte[] randomSecret() {
         byte[] secret = new byte[16];
         new SecureRandom().nextBytes(secret);
         return secret;
     }
 
-    private static Counter counter(MeterRegistry registry, String how) {
+    private static Counter counter(MeterRegistry registry, String action) {
         return Counter.builder("portolan_dns_udp_limited")
                 .description("Number of rate-limited UDP queries, by whether the response was truncated or dropped.")
-                .tag("reply", how)
+                .tag("reply", action)
                 .register(registry);
     }
 }

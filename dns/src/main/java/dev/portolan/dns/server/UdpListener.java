@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.MustWait;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.WouldBlockSignal;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
@@ -25,32 +25,32 @@ final class UdpListener implements AutoCloseable {
     static final int MAX_WAITING = 4096;
 
     private static final Logger log = LoggerFactory.getLogger(UdpListener.class);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
-    private static final Duration WAKE_PAUSE = Duration.ofMillis(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration WAKE_INTERVAL = Duration.ofMillis(2);
 
     private final UdpSocket socket;
-    private final Responder responder;
+    private final QueryResponder responder;
     private final Thread thread;
-    private final WaitingQueries waiting = new WaitingQueries(MAX_WAITING);
-    private final Encoders encoders;
+    private final BlockingQueryLimiter waiting = new BlockingQueryLimiter(MAX_WAITING);
+    private final EncoderPool encoders;
     private final Optional<UdpGuard> guard;
 
     /**
  * The current batch. Confined to the listener thread.
  */
-    private final byte[][] packets = new byte[UdpSocket.BATCH][UdpSocket.MAX_PACKET];
+    private final byte[][] packets = new byte[UdpSocket.BATCH_SIZE][UdpSocket.MAX_PACKET_BYTES];
 
-    private final int[] lengths = new int[UdpSocket.BATCH];
+    private final int[] lengths = new int[UdpSocket.BATCH_SIZE];
 
-    private final KeptAnswers kept = new KeptAnswers();
+    private final ResponseCache cache = new ResponseCache();
 
     private volatile boolean closed;
 
-    private UdpListener(UdpSocket socket, Endpoint.Answering answering) {
+    private UdpListener(UdpSocket socket, PlainDnsListener.ListenerContext context) {
         this.socket = socket;
-        this.responder = answering.responder();
-        this.encoders = answering.encoders();
-        this.guard = answering.guard();
+        this.responder = context.responder();
+        this.encoders = context.encoders();
+        this.guard = context.guard();
         this.thread = new ListenerThread("dns-udp-" + address().getPort(), this::run);
     }
 
@@ -58,9 +58,9 @@ final class UdpListener implements AutoCloseable {
  * Binds a socket with SO_REUSEPORT. The TCP socket on the same port keeps a second server from starting there.
  * @throws IOException if the address cannot be bound
  */
-    static UdpListener open(InetSocketAddress address, Endpoint.Answering answering)
+    static UdpListener open(InetSocketAddress address, PlainDnsListener.ListenerContext context)
             throws IOException {
-        return new UdpListener(UdpSocket.open(address), answering);
+        return new UdpListener(UdpSocket.open(address), context);
     }
 
     InetSocketAddress address() {
@@ -77,13 +77,13 @@ final class UdpListener implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        long end = System.nanoTime() + CLOSE_WAIT.toNanos();
+        long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try (socket) {
-            while (thread.isAlive() && System.nanoTime() < end) {
+            while (thread.isAlive() && System.nanoTime() < deadlineNanos) {
                 wake();
-                thread.join(WAKE_PAUSE);
+                thread.join(WAKE_INTERVAL);
             }
-            if (!waiting.drain(end - System.nanoTime())) {
+            if (!waiting.drain(deadlineNanos - System.nanoTime())) {
                 log.info("event=dns.udp.unanswered address={}", address());
             }
         } catch (IOException e) {
@@ -97,10 +97,10 @@ final class UdpListener implements AutoCloseable {
  * Sends an empty packet to wake the listener thread. If several sockets share the port, another may receive and ignore it, so each attempt uses a new source port.
  */
     private void wake() throws IOException {
-        InetAddress own = address().getAddress();
-        InetAddress to = own.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : own;
+        InetAddress local = address().getAddress();
+        InetAddress target = local.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local;
         try (DatagramChannel sender = DatagramChannel.open()) {
-            sender.send(ByteBuffer.allocate(0), new InetSocketAddress(to, address().getPort()));
+            sender.send(ByteBuffer.allocate(0), new InetSocketAddress(target, address().getPort()));
         }
     }
 
@@ -120,10 +120,10 @@ final class UdpListener implements AutoCloseable {
     private boolean serve(boolean wait, ReplyEncoder encoder) {
         try {
             int count = socket.receive(wait);
-            long received = System.nanoTime();
+            long receivedNanos = System.nanoTime();
             read(count);
-            kept.expect(responder.router(), packets, lengths, count);
-            answer(count, received, encoder);
+            cache.prefetch(responder.router(), packets, lengths, count);
+            answer(count, receivedNanos, encoder);
             socket.flush();
             return count > 0;
         } catch (IOException e) {
@@ -140,106 +140,106 @@ final class UdpListener implements AutoCloseable {
         }
     }
 
-    private void answer(int count, long received, ReplyEncoder encoder) throws IOException {
+    private void answer(int count, long receivedNanos, ReplyEncoder encoder) throws IOException {
         for (int i = 0; i < count; i++) {
-            answerOne(i, received, encoder);
+            answerOne(i, receivedNanos, encoder);
         }
     }
 
-    private void answerOne(int index, long received, ReplyEncoder encoder) throws IOException {
+    private void answerOne(int index, long receivedNanos, ReplyEncoder encoder) throws IOException {
         try {
             byte[] packet = packets[index];
             int length = lengths[index];
             InetSocketAddress client = socket.sender(index);
-            KeptAnswers.Kept known = kept.find(index, packet, length, client);
-            if (known != null && isWithinRate(client, received)) {
-                socket.reply(index, known.answerTo(packet), known.length());
-                known.tell(client, length, received);
+            ResponseCache.Entry cached = cache.find(index, packet, length, client);
+            if (cached != null && tryAcquire(client, receivedNanos)) {
+                socket.reply(index, cached.responseFor(packet), cached.length());
+                cached.reportHit(client, length, receivedNanos);
                 return;
             }
-            int reply = answerAnew(index, received, client, encoder);
-            if (reply > 0) {
-                socket.reply(index, encoder.buffer(), reply);
+            int responseLength = answerUncached(index, receivedNanos, client, encoder);
+            if (responseLength > 0) {
+                socket.reply(index, encoder.buffer(), responseLength);
             }
         } catch (RuntimeException | StackOverflowError e) {
             log.warn("event=dns.udp.failed address={}", address(), e);
         }
     }
 
-    private boolean isWithinRate(InetSocketAddress client, long received) {
-        return guard.isEmpty() || guard.get().isWithinRate(client.getAddress(), received);
+    private boolean tryAcquire(InetSocketAddress client, long receivedNanos) {
+        return guard.isEmpty() || guard.get().tryAcquire(client.getAddress(), receivedNanos);
     }
 
     /**
  * Answers a cache miss. Returns the length of the response in the encoder, or 0 if there is none or it is sent asynchronously.
  */
-    private int answerAnew(
-            int index, long received, InetSocketAddress client, ReplyEncoder encoder) {
+    private int answerUncached(
+            int index, long receivedNanos, InetSocketAddress client, ReplyEncoder encoder) {
         byte[] packet = packets[index];
         int length = lengths[index];
         QueryDecoder.Result decoded = QueryDecoder.decode(packet, length);
-        Optional<Responder.Prepared> readable =
-                responder.prepare(decoded, client, address(), Transport.UDP);
-        if (readable.isEmpty()) {
-            return responder.unreadable(decoded, encoder);
+        Optional<QueryResponder.RoutedQuery> maybeRouted =
+                responder.prepare(decoded, client, address(), DnsTransport.UDP);
+        if (maybeRouted.isEmpty()) {
+            return responder.encodeError(decoded, encoder);
         }
-        Responder.Prepared prepared =
+        QueryResponder.RoutedQuery routed =
                 guard.isEmpty()
-                        ? readable.get()
-                        : readable.get()
-                                .judged(
+                        ? maybeRouted.get()
+                        : maybeRouted.get()
+                                .withVerdict(
                                         guard.get()
-                                                .judge(
-                                                        readable.get().query(),
+                                                .checkUdp(
+                                                        maybeRouted.get().query(),
                                                         client.getAddress(),
-                                                        received));
-        if (prepared.mayBlock()) {
-            later(prepared, index, received, client);
+                                                        receivedNanos));
+        if (routed.mayBlock()) {
+            answerAsync(routed, index, receivedNanos, client);
             return 0;
         }
         try {
-            KeptAnswers.Versions before =
-                    prepared.route()
-                            .map(route -> KeptAnswers.Versions.of(route.block()))
-                            .orElse(KeptAnswers.Versions.NONE);
-            Reply reply = responder.serve(prepared);
-            int bytes = responder.encode(prepared, reply, length, received, Transport.UDP, encoder);
-            kept.keep(prepared, before, reply, packet, length, encoder.buffer(), bytes);
+            ResponseCache.Versions before =
+                    routed.route()
+                            .map(route -> ResponseCache.Versions.of(route.chain()))
+                            .orElse(ResponseCache.Versions.NONE);
+            Reply reply = responder.serve(routed);
+            int bytes = responder.encode(routed, reply, length, receivedNanos, DnsTransport.UDP, encoder);
+            cache.put(routed, before, reply, packet, length, encoder.buffer(), bytes);
             return bytes;
-        } catch (MustWait e) {
-            later(prepared, index, received, client);
+        } catch (WouldBlockSignal e) {
+            answerAsync(routed, index, receivedNanos, client);
             return 0;
         }
     }
 
-    private void later(
-            Responder.Prepared prepared, int index, long received, InetSocketAddress client) {
-        if (!waiting.tryBegin(client.getAddress())) {
+    private void answerAsync(
+            QueryResponder.RoutedQuery routed, int index, long receivedNanos, InetSocketAddress client) {
+        if (!waiting.tryAcquire(client.getAddress())) {
             return;
         }
         int length = lengths[index];
-        InetAddress asked = socket.receiver(index);
+        InetAddress localAddress = socket.localAddress(index);
         Thread.startVirtualThread(() -> {
             try {
                 // The encoder holds 64 KiB, so it is borrowed only after the wait.
-                Reply reply = responder.serve(prepared);
-                ReplyEncoder encoder = encoders.take();
+                Reply reply = responder.serve(routed);
+                ReplyEncoder encoder = encoders.acquire();
                 try {
                     int size =
                             responder.encode(
-                                    prepared, reply, length, received, Transport.UDP, encoder);
+                                    routed, reply, length, receivedNanos, DnsTransport.UDP, encoder);
                     if (size > 0) {
-                        socket.send(encoder.buffer(), size, asked, client);
+                        socket.send(encoder.buffer(), size, localAddress, client);
                     }
                 } finally {
-                    encoders.giveBack(encoder);
+                    encoders.release(encoder);
                 }
             } catch (IOException e) {
                 if (!closed) {
                     log.debug("event=dns.udp.unsent client={} detail={}", client, e.toString());
                 }
             } finally {
-                waiting.end(client.getAddress());
+                waiting.release(client.getAddress());
             }
         });
     }

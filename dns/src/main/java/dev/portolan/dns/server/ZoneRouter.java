@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Exchange;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.DnsExchange;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  * The router that selects a query's server block by the longest matching zone. A DS query for a zone apex goes to the parent zone, if it is served (RFC 4035 §3.1.4.1). Among blocks for the same zone, the first with a matching view wins. Immutable.
  */
 final class ZoneRouter {
-    private static final int STANDARD = 0;
-    private static final int NOTIFY = 4;
+    private static final int OPCODE_QUERY = 0;
+    private static final int OPCODE_NOTIFY = 4;
 
     private final String server;
-    private final Map<DomainName, List<Served>> blocks;
+    private final Map<DomainName, List<Candidate>> blocks;
     private final boolean servesChaos;
     private final boolean hasViews;
     private final List<Plugin> dropObservers;
@@ -35,13 +35,13 @@ final class ZoneRouter {
  * A server block for a zone.
  * @param view the request filter; empty to accept all requests
  */
-    record Served(Block block, Optional<Predicate<Request>> view) {}
+    record Candidate(PluginChain chain, Optional<Predicate<Request>> view) {}
 
     /**
  * Creates a router.
  * @param server the listener label
  */
-    ZoneRouter(String server, Map<DomainName, List<Served>> blocks) {
+    ZoneRouter(String server, Map<DomainName, List<Candidate>> blocks) {
         this.server = server;
         this.blocks =
                 blocks.entrySet().stream()
@@ -51,19 +51,19 @@ final class ZoneRouter {
         this.servesChaos =
                 blocks.values().stream()
                         .flatMap(List::stream)
-                        .anyMatch(served -> served.block().servesChaos());
+                        .anyMatch(candidate -> candidate.chain().servesChaos());
         this.hasViews =
                 blocks.values().stream()
                         .flatMap(List::stream)
-                        .anyMatch(served -> served.view().isPresent());
+                        .anyMatch(candidate -> candidate.view().isPresent());
         this.dropObservers =
-                oneOfEachName(
+                distinctByName(
                         blocks.values().stream()
                                 .flatMap(List::stream)
-                                .flatMap(served -> served.block().observers().stream()));
+                                .flatMap(candidate -> candidate.chain().observers().stream()));
     }
 
-    private static List<Plugin> oneOfEachName(Stream<Plugin> plugins) {
+    private static List<Plugin> distinctByName(Stream<Plugin> plugins) {
         Map<String, Plugin> byName = new LinkedHashMap<>();
         plugins.forEach(plugin -> byName.putIfAbsent(plugin.name(), plugin));
         return List.copyOf(byName.values());
@@ -74,15 +74,15 @@ final class ZoneRouter {
  */
     void observeDropped(
             Query query,
-            Request.Arrival arrival,
+            Request.ConnectionInfo connectionInfo,
             Reply reply,
             int requestBytes,
             int replyBytes,
-            long nanos) {
+            long durationNanos) {
         if (!dropObservers.isEmpty()) {
             var request =
-                    new Request(query, arrival, DomainName.ROOT, new Metadata(), 0, this::answer);
-            var exchange = new Exchange(request, reply, requestBytes, replyBytes, nanos);
+                    new Request(query, connectionInfo, DomainName.ROOT, new QueryMetadata(), 0, this::resolveInternally);
+            var exchange = new DnsExchange(request, reply, requestBytes, replyBytes, durationNanos);
             dropObservers.forEach(observer -> observer.observeDropped(exchange));
         }
     }
@@ -104,7 +104,7 @@ final class ZoneRouter {
     /**
  * The selected plugin chain and the request to pass to it.
  */
-    record Route(Block block, Request request) {}
+    record Route(PluginChain chain, Request request) {}
 
     /**
  * Returns an error reply if the EDNS version, class or opcode is unsupported, and otherwise empty.
@@ -117,36 +117,36 @@ final class ZoneRouter {
                 && !(servesChaos && query.recordClass() == RecordType.CLASS_CHAOS)) {
             return Optional.of(Reply.failure(ResponseCode.REFUSED, "", ""));
         }
-        if (query.opcode() != STANDARD && query.opcode() != NOTIFY) {
+        if (query.opcode() != OPCODE_QUERY && query.opcode() != OPCODE_NOTIFY) {
             return Optional.of(Reply.failure(ResponseCode.NOTIMP, "", ""));
         }
         return Optional.empty();
     }
 
-    Optional<Route> route(Query query, Request.Arrival arrival) {
-        return route(query, arrival, 0);
+    Optional<Route> route(Query query, Request.ConnectionInfo connectionInfo) {
+        return route(query, connectionInfo, 0);
     }
 
-    private Optional<Route> route(Query query, Request.Arrival arrival, int depth) {
+    private Optional<Route> route(Query query, Request.ConnectionInfo connectionInfo, int depth) {
         DomainName zone = query.name();
-        Optional<Route> parent = Optional.empty();
+        Optional<Route> childRoute = Optional.empty();
         while (true) {
-            List<Served> served = blocks.get(zone);
-            if (served != null) {
-                Optional<Route> route = wanting(served, query, arrival, zone, depth);
+            List<Candidate> candidates = blocks.get(zone);
+            if (candidates != null) {
+                Optional<Route> route = firstMatch(candidates, query, connectionInfo, zone, depth);
                 if (route.isPresent()) {
-                    boolean hasParent =
+                    boolean prefersParent =
                             query.type() == RecordType.DS
                                     && !zone.isRoot()
                                     && zone.equals(query.name());
-                    if (!hasParent) {
+                    if (!prefersParent) {
                         return route;
                     }
-                    parent = route;
+                    childRoute = route;
                 }
             }
             if (zone.isRoot()) {
-                return parent;
+                return childRoute;
             }
             zone = zone.parent();
         }
@@ -155,13 +155,13 @@ final class ZoneRouter {
     /**
  * Returns a route to the first block whose view matches. Each block starts with fresh metadata.
  */
-    private Optional<Route> wanting(
-            List<Served> served, Query query, Request.Arrival arrival, DomainName zone, int depth) {
-        for (Served one : served) {
-            var request = new Request(query, arrival, zone, new Metadata(), depth, this::answer);
-            one.block().describe(request);
-            if (one.view().isEmpty() || one.view().get().test(request)) {
-                return Optional.of(new Route(one.block(), one.block().admit(request)));
+    private Optional<Route> firstMatch(
+            List<Candidate> candidates, Query query, Request.ConnectionInfo connectionInfo, DomainName zone, int depth) {
+        for (Candidate candidate : candidates) {
+            var request = new Request(query, connectionInfo, zone, new QueryMetadata(), depth, this::resolveInternally);
+            candidate.chain().addMetadata(request);
+            if (candidate.view().isEmpty() || candidate.view().get().test(request)) {
+                return Optional.of(new Route(candidate.chain(), candidate.chain().capUdpPayload(request)));
             }
         }
         return Optional.empty();
@@ -170,9 +170,9 @@ final class ZoneRouter {
     /**
  * Answers a plugin's internal lookup, such as for a CNAME target.
  */
-    private Reply answer(Query query, Request.Arrival arrival, int depth) {
-        return route(query, arrival, depth)
-                .map(route -> route.block().serve(route.request()))
+    private Reply resolveInternally(Query query, Request.ConnectionInfo connectionInfo, int depth) {
+        return route(query, connectionInfo, depth)
+                .map(route -> route.chain().serve(route.request()))
                 .orElseGet(() -> Reply.failure(ResponseCode.REFUSED, "", ""));
     }
 }

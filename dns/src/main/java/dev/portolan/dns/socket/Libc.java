@@ -15,7 +15,7 @@ import java.lang.ref.Reference;
 import java.util.Arrays;
 
 /**
- * Bindings for the libc socket functions on 64-bit Linux. Each call takes a segment from {@link #newErrors}, which threads must not use concurrently. A failed call returns -1 and stores {@code errno} in that segment.
+ * Bindings for the libc socket functions on 64-bit Linux. Each call takes a segment from {@link #newCallState}, which threads must not use concurrently. A failed call returns -1 and stores {@code errno} in that segment.
  */
 @SuppressWarnings("restricted") // The JVM is started with native access enabled.
 final class Libc {
@@ -40,29 +40,29 @@ final class Libc {
     static final int EMSGSIZE = 90;
 
     private static final Linker LINKER = Linker.nativeLinker();
-    private static final StructLayout ERRORS = Linker.Option.captureStateLayout();
-    private static final long ERRNO =
-            ERRORS.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+    private static final StructLayout CALL_STATE_LAYOUT = Linker.Option.captureStateLayout();
+    private static final long ERRNO_OFFSET =
+            CALL_STATE_LAYOUT.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
     /**
  * One signature for all functions: five register arguments, of which a function ignores those that it does not need. Linking it takes a tenth of the time that separate signatures would, which shortens startup.
  */
-    private static final FunctionDescriptor SHAPE =
+    private static final FunctionDescriptor SIGNATURE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
-    static final MethodHandle SOCKET = find("socket");
-    static final MethodHandle SETSOCKOPT = find("setsockopt");
-    static final MethodHandle BIND = find("bind");
-    static final MethodHandle GETSOCKNAME = find("getsockname");
-    static final MethodHandle SHUTDOWN = find("shutdown");
-    static final MethodHandle CLOSE = find("close");
-    private static final MethodHandle RECVMMSG = find("recvmmsg");
-    private static final MethodHandle SENDMMSG = find("sendmmsg");
+    static final MethodHandle SOCKET = downcall("socket");
+    static final MethodHandle SETSOCKOPT = downcall("setsockopt");
+    static final MethodHandle BIND = downcall("bind");
+    static final MethodHandle GETSOCKNAME = downcall("getsockname");
+    static final MethodHandle SHUTDOWN = downcall("shutdown");
+    static final MethodHandle CLOSE = downcall("close");
+    private static final MethodHandle RECVMMSG = downcall("recvmmsg");
+    private static final MethodHandle SENDMMSG = downcall("sendmmsg");
 
     /**
  * A lazy holder, so that {@code strerror} is linked only after an error.
  */
-    private static final class Words {
+    private static final class StrerrorHolder {
         private static final MethodHandle STRERROR =
                 LINKER.downcallHandle(
                         LINKER.defaultLookup().findOrThrow("strerror"),
@@ -71,45 +71,45 @@ final class Libc {
 
     private Libc() {}
 
-    private static MethodHandle find(String name) {
+    private static MethodHandle downcall(String name) {
         return LINKER.downcallHandle(
                 LINKER.defaultLookup().findOrThrow(name),
-                SHAPE,
+                SIGNATURE,
                 Linker.Option.captureCallState("errno"));
     }
 
     /**
  * Links the functions ahead of use, by calling them with an invalid descriptor.
  */
-    static void prepare() {
+    static void warmUp() {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment errors = newErrors(arena);
-            receive(errors, -1, errors, 0, MSG_DONTWAIT);
-            send(errors, -1, errors, 0);
-            call(CLOSE, errors, -1);
+            MemorySegment callState = newCallState(arena);
+            receive(callState, -1, callState, 0, MSG_DONTWAIT);
+            send(callState, -1, callState, 0);
+            call(CLOSE, callState, -1);
         }
     }
 
     /**
  * Allocates a segment that captures {@code errno}.
  */
-    static MemorySegment newErrors(Arena arena) {
-        return arena.allocate(ERRORS);
+    static MemorySegment newCallState(Arena arena) {
+        return arena.allocate(CALL_STATE_LAYOUT);
     }
 
-    static int error(MemorySegment errors) {
-        return errors.get(JAVA_INT, ERRNO);
+    static int errno(MemorySegment callState) {
+        return callState.get(JAVA_INT, ERRNO_OFFSET);
     }
 
     /**
  * Returns the text for an {@code errno}, such as {@code Address already in use}.
  */
-    static String words(int error) {
+    static String strerror(int error) {
         try {
-            var text = (MemorySegment) Words.STRERROR.invokeExact(error);
+            var text = (MemorySegment) StrerrorHolder.STRERROR.invokeExact(error);
             return text.reinterpret(Long.MAX_VALUE).getString(0);
         } catch (Throwable e) {
-            throw broken(e);
+            throw unchecked(e);
         }
     }
 
@@ -117,40 +117,40 @@ final class Libc {
  * Calls a function outside the hot path.
  * @param arguments integers, or addresses of memory that stays valid during the call
  */
-    static int call(MethodHandle function, MemorySegment errors, long... arguments) {
-        long[] all = Arrays.copyOf(arguments, SHAPE.argumentLayouts().size());
+    static int call(MethodHandle function, MemorySegment callState, long... arguments) {
+        long[] padded = Arrays.copyOf(arguments, SIGNATURE.argumentLayouts().size());
         try {
-            return (int) function.invokeExact(errors, all[0], all[1], all[2], all[3], all[4]);
+            return (int) function.invokeExact(callState, padded[0], padded[1], padded[2], padded[3], padded[4]);
         } catch (Throwable e) {
-            throw broken(e);
+            throw unchecked(e);
         }
     }
 
     static int receive(
-            MemorySegment errors, int socket, MemorySegment messages, int count, int flags) {
+            MemorySegment callState, int socket, MemorySegment messages, int count, int flags) {
         try {
             return (int)
                     RECVMMSG.invokeExact(
-                            errors,
+                            callState,
                             (long) socket,
                             messages.address(),
                             (long) count,
                             (long) flags,
                             0L);
         } catch (Throwable e) {
-            throw broken(e);
+            throw unchecked(e);
         } finally {
             Reference.reachabilityFence(messages);
         }
     }
 
-    static int send(MemorySegment errors, int socket, MemorySegment messages, int count) {
+    static int send(MemorySegment callState, int socket, MemorySegment messages, int count) {
         try {
             return (int)
                     SENDMMSG.invokeExact(
-                            errors, (long) socket, messages.address(), (long) count, 0L, 0L);
+                            callState, (long) socket, messages.address(), (long) count, 0L, 0L);
         } catch (Throwable e) {
-            throw broken(e);
+            throw unchecked(e);
         } finally {
             Reference.reachabilityFence(messages);
         }
@@ -159,7 +159,7 @@ final class Libc {
     /**
  * Converts a failure of a downcall, which can only be a programming error.
  */
-    private static RuntimeException broken(Throwable e) {
+    private static RuntimeException unchecked(Throwable e) {
         if (e instanceof Error error) {
             throw error;
         }

@@ -14,8 +14,8 @@ final class PacketInfo {
  */
     static final int SIZE = 40;
 
-    private static final int LEVEL = 8;
-    private static final int TYPE = 12;
+    private static final int CMSG_LEVEL = 8;
+    private static final int CMSG_TYPE = 12;
 
     /**
  * The offsets for {@code in_pktinfo}: interface index, local address, header destination address.
@@ -37,17 +37,17 @@ final class PacketInfo {
 
     /**
  * Adapts a received control message for the response. Clears the interface index so that the routing table picks the interface, except for an IPv6 link-local address.
- * @param at the offset of the message
+ * @param offset the offset of the message
  * @param family the socket's address family
  * @return the length without padding; a longer message would make the kernel allocate memory
  */
-    static int forReply(MemorySegment info, long at, int family) {
-        if (family == SocketName.IPV4) {
-            info.set(ValueLayout.JAVA_INT, at + INTERFACE_4, 0);
+    static int prepareForReply(MemorySegment info, long offset, int family) {
+        if (family == SockaddrCodec.AF_INET) {
+            info.set(ValueLayout.JAVA_INT, offset + INTERFACE_4, 0);
             return LENGTH_4;
         }
-        if (!isOfOneLink(info, at)) {
-            info.set(ValueLayout.JAVA_INT, at + INTERFACE_6, 0);
+        if (!isLinkLocal(info, offset)) {
+            info.set(ValueLayout.JAVA_INT, offset + INTERFACE_6, 0);
         }
         return LENGTH_6;
     }
@@ -55,21 +55,21 @@ final class PacketInfo {
     /**
  * Returns true if the address is in fe80::/10.
  */
-    private static boolean isOfOneLink(MemorySegment info, long at) {
-        return info.get(ValueLayout.JAVA_BYTE, at + ADDRESS_6) == (byte) 0xfe
-                && (info.get(ValueLayout.JAVA_BYTE, at + ADDRESS_6 + 1) & 0xc0) == 0x80;
+    private static boolean isLinkLocal(MemorySegment info, long offset) {
+        return info.get(ValueLayout.JAVA_BYTE, offset + ADDRESS_6) == (byte) 0xfe
+                && (info.get(ValueLayout.JAVA_BYTE, offset + ADDRESS_6 + 1) & 0xc0) == 0x80;
     }
 
     /**
  * Returns the local address in a control message.
  * @param family the socket's address family
  */
-    static InetAddress read(MemorySegment info, long at, int family) {
-        if (family == SocketName.IPV4) {
-            return SocketName.readAddress(info, at + ADDRESS_4, family, 0);
+    static InetAddress read(MemorySegment info, long offset, int family) {
+        if (family == SockaddrCodec.AF_INET) {
+            return SockaddrCodec.readAddress(info, offset + ADDRESS_4, family, 0);
         }
-        int link = isOfOneLink(info, at) ? info.get(ValueLayout.JAVA_INT, at + INTERFACE_6) : 0;
-        return SocketName.readAddress(info, at + ADDRESS_6, family, link);
+        int scopeId = isLinkLocal(info, offset) ? info.get(ValueLayout.JAVA_INT, offset + INTERFACE_6) : 0;
+        return SockaddrCodec.readAddress(info, offset + ADDRESS_6, family, scopeId);
     }
 
     /**
@@ -77,16 +77,16 @@ final class PacketInfo {
  * @param family the socket's address family
  * @return the length in bytes
  */
-    static int write(MemorySegment to, InetAddress address, int family) {
-        boolean isFour = family == SocketName.IPV4;
-        to.asSlice(0, SIZE).fill((byte) 0);
-        to.set(ValueLayout.JAVA_LONG, 0, isFour ? LENGTH_4 : LENGTH_6);
-        to.set(ValueLayout.JAVA_INT, LEVEL, isFour ? Libc.IPPROTO_IP : Libc.IPPROTO_IPV6);
-        to.set(ValueLayout.JAVA_INT, TYPE, isFour ? Libc.IP_PKTINFO : Libc.IPV6_PKTINFO);
-        SocketName.writeAddress(to, isFour ? ADDRESS_4 : ADDRESS_6, address, family);
-        if (address instanceof Inet6Address six) {
-            to.set(ValueLayout.JAVA_INT, INTERFACE_6, six.getScopeId());
+    static int write(MemorySegment segment, InetAddress address, int family) {
+        boolean isIpv4 = family == SockaddrCodec.AF_INET;
+        segment.asSlice(0, SIZE).fill((byte) 0);
+        segment.set(ValueLayout.JAVA_LONG, 0, isIpv4 ? LENGTH_4 : LENGTH_6);
+        segment.set(ValueLayout.JAVA_INT, CMSG_LEVEL, isIpv4 ? Libc.IPPROTO_IP : Libc.IPPROTO_IPV6);
+        segment.set(ValueLayout.JAVA_INT, CMSG_TYPE, isIpv4 ? Libc.IP_PKTINFO : Libc.IPV6_PKTINFO);
+        SockaddrCodec.writeAddress(segment, isIpv4 ? ADDRESS_4 : ADDRESS_6, address, family);
+        if (address instanceof Inet6Address ipv6) {
+            segment.set(ValueLayout.JAVA_INT, INTERFACE_6, ipv6.getScopeId());
         }
-        return isFour ? LENGTH_4 : LENGTH_6;
+        return isIpv4 ? LENGTH_4 : LENGTH_6;
     }
 }

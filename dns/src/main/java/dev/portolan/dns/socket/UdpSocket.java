@@ -15,17 +15,17 @@ public interface UdpSocket extends AutoCloseable {
     /**
  * The maximum size of a received packet. Longer packets are truncated.
  */
-    int MAX_PACKET = 4096;
+    int MAX_PACKET_BYTES = 4096;
 
     /**
  * The maximum number of packets per batch.
  */
-    int BATCH = 64;
+    int BATCH_SIZE = 64;
 
     /**
  * The requested SO_RCVBUF.
  */
-    int KERNEL_BUFFER = 4 << 20;
+    int RECEIVE_BUFFER_BYTES = 4 << 20;
 
     /**
  * Binds a socket.
@@ -33,24 +33,24 @@ public interface UdpSocket extends AutoCloseable {
  * @throws IOException if the address cannot be bound
  */
     static UdpSocket open(InetSocketAddress address) throws IOException {
-        return hasBatches()
-                ? new BatchSocket(BoundSocket.open(address))
-                : ChannelSocket.open(address);
+        return supportsBatching()
+                ? new BatchUdpSocket(LinuxUdpDescriptor.open(address))
+                : NioUdpSocket.open(address);
     }
 
     /**
  * Links the native functions without opening a socket. Call this on a background thread at startup to save the first socket about 50 ms.
  */
-    static void prepare() {
-        if (hasBatches()) {
-            Libc.prepare();
+    static void warmUp() {
+        if (supportsBatching()) {
+            Libc.warmUp();
         }
     }
 
     /**
  * Returns true if the platform has {@code recvmmsg} and native access is enabled.
  */
-    private static boolean hasBatches() {
+    private static boolean supportsBatching() {
         return System.getProperty("os.name").equals("Linux")
                 && Set.of("amd64", "aarch64")
                         .contains(System.getProperty("os.arch").toLowerCase(Locale.ROOT))
@@ -63,7 +63,7 @@ public interface UdpSocket extends AutoCloseable {
     InetSocketAddress address();
 
     /**
- * Receives up to {@link #BATCH} packets, which replace the previous batch.
+ * Receives up to {@link #BATCH_SIZE} packets, which replace the previous batch.
  * @param wait true to block until the first packet arrives
  * @return the number of packets; 0 only if {@code wait} is false
  * @throws IOException if the socket is closed or fails
@@ -72,26 +72,26 @@ public interface UdpSocket extends AutoCloseable {
 
     /**
  * Copies a packet.
- * @param packet the 0-based index in the batch
- * @param into an array of {@link #MAX_PACKET} bytes
+ * @param index the 0-based index in the batch
+ * @param destination an array of {@link #MAX_PACKET_BYTES} bytes
  * @return the length of the packet
  */
-    int read(int packet, byte[] into);
+    int read(int index, byte[] destination);
 
     /**
  * Returns the source address of a packet.
  */
-    InetSocketAddress sender(int packet);
+    InetSocketAddress sender(int index);
 
     /**
  * Returns the destination address of a packet, which the response must use as its source. Returns the bound address, possibly a wildcard, if the kernel does not report it.
  */
-    InetAddress receiver(int packet);
+    InetAddress localAddress(int index);
 
     /**
  * Queues the response to a packet until {@link #flush} at the latest. Call this at most once per packet, after reading it. A response that cannot be sent is dropped.
  */
-    void reply(int packet, byte[] bytes, int length) throws IOException;
+    void reply(int index, byte[] bytes, int length) throws IOException;
 
     /**
  * Sends all queued responses.

@@ -15,9 +15,9 @@ public final class TemplateException extends RuntimeException {
 
     /**
  * Creates a parse error.
- * @param at the zero-based offset in the source text
+ * @param position the zero-based offset in the source text
  */
-    TemplateException(String message, String text, int at) {
-        super(message + " at character " + (at + 1) + " of: " + text);
+    TemplateException(String message, String text, int position) {
+        super(message + " at character " + (position + 1) + " of: " + text);
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * A parser for upstream arguments, which are IP addresses or files in resolv.conf format.
  */
 public final class ResolvConf {
-    private static final int PORT = 53;
+    private static final int DEFAULT_PORT = 53;
 
     private ResolvConf() {}
 
@@ -27,7 +27,7 @@ public final class ResolvConf {
         Path file = Path.of(text);
         return Files.isRegularFile(file)
                 ? nameservers(file)
-                : List.of(UpstreamAddresses.parse(text, PORT));
+                : List.of(UpstreamAddresses.parse(text, DEFAULT_PORT));
     }
 
     private static List<HostPort> nameservers(Path file) {
@@ -36,7 +36,7 @@ public final class ResolvConf {
             for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
                 String[] parts = line.strip().split("\\s+");
                 if (parts.length > 1 && parts[0].equals("nameserver")) {
-                    servers.add(UpstreamAddresses.parse(parts[1], PORT));
+                    servers.add(UpstreamAddresses.parse(parts[1], DEFAULT_PORT));
                 }
             }
         } catch (IOException e) {

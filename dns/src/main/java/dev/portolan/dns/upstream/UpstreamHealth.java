@@ -28,7 +28,7 @@ public final class UpstreamHealth implements AutoCloseable {
  * Sends the query and waits for a response.
  * @throws IOException if none arrives in time
  */
-        void ask() throws IOException;
+        void send() throws IOException;
     }
 
     /**
@@ -50,15 +50,15 @@ public final class UpstreamHealth implements AutoCloseable {
     /**
  * Starts probing, unless it is already running or disabled.
  */
-    public void suspect() {
+    public void onQueryFailed() {
         if (maxFails > 0 && !closed && probing.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("dns-upstream-probe").start(this::probe);
+            Thread.ofVirtual().name("dns-upstream-probe").start(this::probeUntilHealthy);
         }
     }
 
-    private void probe() {
+    private void probeUntilHealthy() {
         try {
-            while (!closed && !answers()) {
+            while (!closed && !probeOnce()) {
                 Thread.sleep(interval);
             }
         } catch (InterruptedException e) {
@@ -68,9 +68,9 @@ public final class UpstreamHealth implements AutoCloseable {
         }
     }
 
-    private boolean answers() {
+    private boolean probeOnce() {
         try {
-            probe.ask();
+            probe.send();
             failures.set(0);
             return true;
         } catch (IOException e) {

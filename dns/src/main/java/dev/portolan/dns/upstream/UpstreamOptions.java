@@ -1,9 +1,9 @@
 package dev.portolan.dns.upstream;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.io.IOException;
@@ -37,8 +37,8 @@ public final class UpstreamOptions {
     /**
  * Parses a line of the directive's block. Returns false if it is not one of the shared properties.
  */
-    public boolean read(Directive line) {
-        switch (line.word()) {
+    public boolean parseProperty(Directive line) {
+        switch (line.keyword()) {
             case "except" -> {
                 if (line.args().isEmpty()) {
                     throw line.wrongArguments();
@@ -47,7 +47,7 @@ public final class UpstreamOptions {
             }
             case "policy" -> policy = UpstreamOrder.Policy.of(line);
             case "tls" -> tls = Optional.of(line);
-            case "tls_servername" -> serverName = Optional.of(line.onlyWord());
+            case "tls_servername" -> serverName = Optional.of(line.singleArg());
             default -> {
                 return false;
             }
@@ -58,30 +58,30 @@ public final class UpstreamOptions {
     /**
  * Returns an entry for each zone that FROM expands to.
  */
-    public List<ForwardedNames> names() {
+    public List<ForwardZone> forwardZones() {
         return input.zonesOrBlock(directive.args().subList(0, 1)).stream()
-                .map(from -> new ForwardedNames(from, except))
+                .map(from -> new ForwardZone(from, except))
                 .toList();
     }
 
     /**
  * Parses the TO arguments.
- * @param reading converts one argument, or throws an {@link IllegalArgumentException}
+ * @param parser converts one argument, or throws an {@link IllegalArgumentException}
  */
-    public <T> List<T> upstreams(Function<String, List<T>> reading) {
+    public <T> List<T> upstreams(Function<String, List<T>> parser) {
         List<T> upstreams = new ArrayList<>();
-        for (Token word : directive.args().subList(1, directive.args().size())) {
+        for (CorefileToken token : directive.args().subList(1, directive.args().size())) {
             try {
-                upstreams.addAll(reading.apply(word.text()));
+                upstreams.addAll(parser.apply(token.text()));
             } catch (IllegalArgumentException e) {
-                throw Words.problem(word, String.valueOf(e.getMessage()));
+                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
             }
         }
         if (upstreams.isEmpty()) {
-            throw directive.problem("no nameserver found in the given files");
+            throw directive.error("no nameserver found in the given files");
         }
         if (upstreams.size() > MAX_UPSTREAMS) {
-            throw directive.problem(
+            throw directive.error(
                     "more than " + MAX_UPSTREAMS + " TOs configured: " + upstreams.size());
         }
         return upstreams;
@@ -101,23 +101,23 @@ public final class UpstreamOptions {
     /**
  * Returns true if {@code tls} or {@code tls_servername} is set.
  */
-    public boolean mentionsTls() {
+    public boolean hasTlsOptions() {
         return tls.isPresent() || serverName.isPresent();
     }
 
     /**
  * Loads the files of the {@code tls} property.
  */
-    public ClientTls tls() {
+    public UpstreamTls tls() {
         List<Path> files =
-                tls.stream().flatMap(line -> line.words().stream()).map(input::path).toList();
-        if (files.size() > ClientTls.MOST_FILES) {
+                tls.stream().flatMap(line -> line.argValues().stream()).map(input::resolvePath).toList();
+        if (files.size() > UpstreamTls.MAX_FILES) {
             throw tls.orElse(directive).wrongArguments();
         }
         try {
-            return ClientTls.read(files);
+            return UpstreamTls.read(files);
         } catch (IOException e) {
-            throw tls.orElse(directive).problem("tls: " + e.getMessage());
+            throw tls.orElse(directive).error("tls: " + e.getMessage());
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 public final class UpstreamOrder {
     private final Policy policy;
     private final RandomGenerator random;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
     /**
  * The values of the {@code policy} property.
@@ -32,11 +32,11 @@ public final class UpstreamOrder {
  */
         public static Policy of(Directive line) {
             try {
-                return valueOf(line.onlyWord().toUpperCase(Locale.ROOT));
+                return valueOf(line.singleArg().toUpperCase(Locale.ROOT));
             } catch (IllegalArgumentException e) {
-                throw line.problem(
+                throw line.error(
                         "unknown policy \""
-                                + line.onlyWord()
+                                + line.singleArg()
                                 + "\": use random, round_robin or sequential");
             }
         }
@@ -59,7 +59,7 @@ public final class UpstreamOrder {
             case RANDOM -> Collections.shuffle(ordered, Random.from(random));
             case ROUND_ROBIN ->
                     Collections.rotate(
-                            ordered, -Math.floorMod(turn.getAndIncrement(), ordered.size()));
+                            ordered, -Math.floorMod(roundRobinCounter.getAndIncrement(), ordered.size()));
             case SEQUENTIAL -> {}
         }
         return ordered;

@@ -17,10 +17,10 @@ public final class DnsPacket {
     /**
  * The size of the largest DNS message plus the field's tag and length.
  */
-    public static final int LARGEST = 65_535 + 4;
+    public static final int MAX_BYTES = 65_535 + 4;
 
-    private static final int MESSAGE = 1;
-    private static final int MESSAGE_TAG = MESSAGE << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int MESSAGE_FIELD = 1;
+    private static final int MESSAGE_TAG = MESSAGE_FIELD << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private DnsPacket() {}
 
@@ -28,7 +28,7 @@ public final class DnsPacket {
  * Returns the DNS message, or an empty array if the field is absent.
  * @throws IOException if the packet is not valid protobuf
  */
-    public static byte[] read(byte[] packet) throws IOException {
+    public static byte[] unwrap(byte[] packet) throws IOException {
         CodedInputStream input = CodedInputStream.newInstance(packet);
         byte[] message = new byte[0];
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
@@ -44,10 +44,10 @@ public final class DnsPacket {
     /**
  * Encodes a packet that holds the DNS message.
  */
-    public static byte[] of(byte[] message) {
-        byte[] packet = new byte[CodedOutputStream.computeByteArraySize(MESSAGE, message)];
+    public static byte[] wrap(byte[] message) {
+        byte[] packet = new byte[CodedOutputStream.computeByteArraySize(MESSAGE_FIELD, message)];
         try {
-            CodedOutputStream.newInstance(packet).writeByteArray(MESSAGE, message);
+            CodedOutputStream.newInstance(packet).writeByteArray(MESSAGE_FIELD, message);
         } catch (IOException e) {
             throw new UncheckedIOException("the DnsPacket exceeds its computed size", e);
         }

@@ -18,7 +18,7 @@ public final class DomainName {
  */
     public static final int MAX_LENGTH = 255;
 
-    private static final int MAX_LABEL = 63;
+    private static final int MAX_LABEL_LENGTH = 63;
 
     private final byte[] wire;
     private final byte[] lower;
@@ -26,7 +26,7 @@ public final class DomainName {
 
     private DomainName(byte[] wire) {
         this.wire = wire;
-        this.lower = lowered(wire);
+        this.lower = toLowerCase(wire);
         this.hash = Arrays.hashCode(lower);
     }
 
@@ -77,7 +77,7 @@ public final class DomainName {
 
     private static void endLabel(String text, byte[] wire, int start, int end) {
         int length = end - start - 1;
-        if (length == 0 || length > MAX_LABEL || end >= MAX_LENGTH) {
+        if (length == 0 || length > MAX_LABEL_LENGTH || end >= MAX_LENGTH) {
             throw new IllegalArgumentException("\"" + text + "\" is not a domain name");
         }
         wire[start] = (byte) length;
@@ -104,18 +104,18 @@ public final class DomainName {
                     String.join(".", labels) + "." + parent + " is longer than 255 bytes");
         }
         byte[] wire = new byte[length];
-        int at = 0;
+        int position = 0;
         for (String label : labels) {
             byte[] bytes = label.getBytes(StandardCharsets.ISO_8859_1);
-            if (bytes.length == 0 || bytes.length > MAX_LABEL) {
+            if (bytes.length == 0 || bytes.length > MAX_LABEL_LENGTH) {
                 throw new IllegalArgumentException(
                         "\"" + label + "\" is not a label of a domain name");
             }
-            wire[at++] = (byte) bytes.length;
-            System.arraycopy(bytes, 0, wire, at, bytes.length);
-            at += bytes.length;
+            wire[position++] = (byte) bytes.length;
+            System.arraycopy(bytes, 0, wire, position, bytes.length);
+            position += bytes.length;
         }
-        System.arraycopy(parent.wire, 0, wire, at, parent.wire.length);
+        System.arraycopy(parent.wire, 0, wire, position, parent.wire.length);
         return new DomainName(wire);
     }
 
@@ -123,21 +123,21 @@ public final class DomainName {
  * Returns true if this name is {@code zone} or a subdomain of it.
  */
     public boolean isWithin(DomainName zone) {
-        int cut = wire.length - zone.wire.length;
-        if (cut < 0 || !Arrays.equals(lower, cut, lower.length, zone.lower, 0, zone.lower.length)) {
+        int suffixStart = wire.length - zone.wire.length;
+        if (suffixStart < 0 || !Arrays.equals(lower, suffixStart, lower.length, zone.lower, 0, zone.lower.length)) {
             return false;
         }
-        int at = 0;
-        while (at < cut) {
-            at += 1 + (wire[at] & 0xff);
+        int position = 0;
+        while (position < suffixStart) {
+            position += 1 + (wire[position] & 0xff);
         }
-        return at == cut;
+        return position == suffixStart;
     }
 
     /**
  * Returns true if the leftmost label matches {@code label}, which must be in lower case.
  */
-    public boolean beginsWith(String label) {
+    public boolean hasFirstLabel(String label) {
         if (lower[0] != label.length()) {
             return false;
         }
@@ -153,12 +153,12 @@ public final class DomainName {
  * Returns the labels before {@code zone}, in lower case and from left to right. This name must be within the zone.
  */
     public List<String> labelsBelow(DomainName zone) {
-        int cut = wire.length - zone.wire.length;
+        int suffixStart = wire.length - zone.wire.length;
         List<String> labels = new ArrayList<>(6);
-        for (int at = 0; at < cut; ) {
-            int length = lower[at] & 0xff;
-            labels.add(new String(lower, at + 1, length, StandardCharsets.ISO_8859_1));
-            at += 1 + length;
+        for (int position = 0; position < suffixStart; ) {
+            int length = lower[position] & 0xff;
+            labels.add(new String(lower, position + 1, length, StandardCharsets.ISO_8859_1));
+            position += 1 + length;
         }
         return labels;
     }
@@ -177,15 +177,15 @@ public final class DomainName {
  * Returns this name with the suffix {@code zone} replaced. This name must be within the zone.
  * @throws IllegalArgumentException if the result is too long
  */
-    public DomainName moved(DomainName zone, DomainName other) {
-        int kept = wire.length - zone.wire.length;
-        if (kept + other.wire.length > MAX_LENGTH) {
+    public DomainName replaceSuffix(DomainName zone, DomainName replacement) {
+        int prefixLength = wire.length - zone.wire.length;
+        if (prefixLength + replacement.wire.length > MAX_LENGTH) {
             throw new IllegalArgumentException(
-                    this + " would be longer than 255 bytes with the suffix " + other);
+                    this + " would be longer than 255 bytes with the suffix " + replacement);
         }
-        byte[] moved = Arrays.copyOf(wire, kept + other.wire.length);
-        System.arraycopy(other.wire, 0, moved, kept, other.wire.length);
-        return new DomainName(moved);
+        byte[] result = Arrays.copyOf(wire, prefixLength + replacement.wire.length);
+        System.arraycopy(replacement.wire, 0, result, prefixLength, replacement.wire.length);
+        return new DomainName(result);
     }
 
     /**
@@ -203,7 +203,7 @@ public final class DomainName {
 
     public int labelCount() {
         int count = 0;
-        for (int at = 0; wire[at] != 0; at += 1 + (wire[at] & 0xff)) {
+        for (int position = 0; wire[position] != 0; position += 1 + (wire[position] & 0xff)) {
             count++;
         }
         return count;
@@ -234,7 +234,7 @@ public final class DomainName {
         return lower.clone();
     }
 
-    public boolean isWrittenLike(DomainName other) {
+    public boolean equalsCaseSensitive(DomainName other) {
         return Arrays.equals(wire, other.wire);
     }
 
@@ -242,7 +242,7 @@ public final class DomainName {
  * Returns the presentation format in lower case, for map keys and messages.
  */
     public String lowerCase() {
-        return text(lower);
+        return format(lower);
     }
 
     @Override
@@ -262,18 +262,18 @@ public final class DomainName {
  */
     @Override
     public String toString() {
-        return text(wire);
+        return format(wire);
     }
 
-    private static String text(byte[] wire) {
+    private static String format(byte[] wire) {
         if (wire.length == 1) {
             return ".";
         }
         var text = new StringBuilder(wire.length);
-        for (int at = 0; wire[at] != 0; ) {
-            int length = wire[at++] & 0xff;
-            for (int end = at + length; at < end; at++) {
-                appendByte(text, wire[at] & 0xff);
+        for (int position = 0; wire[position] != 0; ) {
+            int length = wire[position++] & 0xff;
+            for (int end = position + length; position < end; position++) {
+                appendByte(text, wire[position] & 0xff);
             }
             text.append('.');
         }
@@ -297,7 +297,7 @@ public final class DomainName {
     /**
  * Converts all bytes alike. Length bytes are below 64, so they are never mistaken for letters.
  */
-    private static byte[] lowered(byte[] wire) {
+    private static byte[] toLowerCase(byte[] wire) {
         byte[] lower = wire.clone();
         for (int i = 0; i < lower.length; i++) {
             if (lower[i] >= 'A' && lower[i] <= 'Z') {

@@ -26,24 +26,24 @@ public final class EdnsOption {
 
     /**
  * Creates an Extended DNS Error option (RFC 8914).
- * @param info the INFO-CODE from 0 to 65535, such as 15 for <i>Blocked</i>
+ * @param infoCode the INFO-CODE from 0 to 65535, such as 15 for <i>Blocked</i>
  * @param text a human-readable explanation; may be empty
  */
-    public static EdnsOption extendedError(int info, String text) {
-        byte[] words = text.getBytes(StandardCharsets.UTF_8);
-        byte[] data = new byte[2 + words.length];
-        data[0] = (byte) (info >> 8);
-        data[1] = (byte) info;
-        System.arraycopy(words, 0, data, 2, words.length);
+    public static EdnsOption extendedError(int infoCode, String text) {
+        byte[] textBytes = text.getBytes(StandardCharsets.UTF_8);
+        byte[] data = new byte[2 + textBytes.length];
+        data[0] = (byte) (infoCode >> 8);
+        data[1] = (byte) infoCode;
+        System.arraycopy(textBytes, 0, data, 2, textBytes.length);
         return new EdnsOption(EXTENDED_ERROR, data);
     }
 
     /**
  * Creates an edns-tcp-keepalive option (RFC 7828).
- * @param idle the idle timeout, encoded in units of 100 ms
+ * @param idleTimeout the idle timeout, encoded in units of 100 ms
  */
-    public static EdnsOption tcpKeepalive(Duration idle) {
-        long tenths = Math.min(idle.toMillis() / 100, 0xffff);
+    public static EdnsOption tcpKeepalive(Duration idleTimeout) {
+        long tenths = Math.min(idleTimeout.toMillis() / 100, 0xffff);
         return new EdnsOption(TCP_KEEPALIVE, new byte[] {(byte) (tenths >> 8), (byte) tenths});
     }
 

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  * A decoded DNS query with exactly one question.
  * @param id the message ID
  * @param opcode 0 for a standard query
- * @param flags the bits defined in {@link Flags}
+ * @param flags the bits defined in {@link HeaderFlags}
  * @param name the query name in its original case
  * @param edns the OPT record, if any
  * @param signed the raw message, if it has a TSIG record
@@ -72,31 +72,31 @@ public record Query(
  */
     public static Query of(DomainName name, int type) {
         return new Query(
-                0, 0, Flags.RECURSION_DESIRED, name, type, RecordType.CLASS_IN, Optional.empty());
+                0, 0, HeaderFlags.RECURSION_DESIRED, name, type, RecordType.CLASS_IN, Optional.empty());
     }
 
     /**
  * Returns an unsigned copy with another name and type.
  */
-    public Query about(DomainName otherName, int otherType) {
-        return new Query(id, opcode, flags, otherName, otherType, recordClass, edns);
+    public Query withQuestion(DomainName newName, int newType) {
+        return new Query(id, opcode, flags, newName, newType, recordClass, edns);
     }
 
     /**
  * Returns an unsigned copy with another class.
  */
-    public Query inClass(int otherClass) {
-        return new Query(id, opcode, flags, name, type, otherClass, edns);
+    public Query withClass(int newClass) {
+        return new Query(id, opcode, flags, name, type, newClass, edns);
     }
 
     /**
  * Returns a copy with one flag set or cleared.
  */
-    public Query with(int flag, boolean set) {
+    public Query withFlag(int flag, boolean set) {
         return new Query(
                 id,
                 opcode,
-                Flags.with(flags, flag, set),
+                HeaderFlags.with(flags, flag, set),
                 name,
                 type,
                 recordClass,
@@ -109,24 +109,24 @@ public record Query(
  * Returns a copy with another UDP payload size. Has no effect without EDNS.
  */
     public Query withPayload(int bytes) {
-        return with(
-                edns.map(asked ->
-                        new Edns(bytes, asked.version(), asked.dnssecOk(), asked.options())));
+        return withEdns(
+                edns.map(current ->
+                        new Edns(bytes, current.version(), current.dnssecOk(), current.options())));
     }
 
     /**
  * Returns a copy with the OPT record replaced or removed.
  */
-    public Query with(Optional<Edns> other) {
-        return new Query(id, opcode, flags, name, type, recordClass, other, signed, serial);
+    public Query withEdns(Optional<Edns> newEdns) {
+        return new Query(id, opcode, flags, name, type, recordClass, newEdns, signed, serial);
     }
 
     public boolean recursionDesired() {
-        return (flags & Flags.RECURSION_DESIRED) != 0;
+        return (flags & HeaderFlags.RECURSION_DESIRED) != 0;
     }
 
     public boolean checkingDisabled() {
-        return (flags & Flags.CHECKING_DISABLED) != 0;
+        return (flags & HeaderFlags.CHECKING_DISABLED) != 0;
     }
 
     /**

@@ -10,20 +10,20 @@ import java.util.OptionalLong;
  * The decoder for query packets. Never throws on bad input, and reads every byte at most twice.
  */
 public final class QueryDecoder {
-    private static final int HEADER = 12;
+    private static final int HEADER_BYTES = 12;
     private static final int FLAG_RESPONSE = 0x8000;
     private static final int HEADER_FLAGS =
-            Flags.RECURSION_DESIRED | Flags.AUTHENTIC_DATA | Flags.CHECKING_DISABLED;
+            HeaderFlags.RECURSION_DESIRED | HeaderFlags.AUTHENTIC_DATA | HeaderFlags.CHECKING_DISABLED;
     private static final int MAX_RECORDS = 64;
 
     /**
  * The size of the serial and the four timers at the end of an SOA record.
  */
-    private static final int SOA_NUMBERS = 20;
+    private static final int SOA_FIXED_BYTES = 20;
 
     private final byte[] bytes;
     private final int end;
-    private int at;
+    private int position;
     private boolean signed;
     private OptionalLong serial = OptionalLong.empty();
 
@@ -39,12 +39,12 @@ public final class QueryDecoder {
         /**
  * A well-formed query.
  */
-        record Asked(Query query) implements Result {}
+        record Valid(Query query) implements Result {}
 
         /**
  * A malformed query, with the header fields needed for an error response.
  */
-        record Unreadable(int id, int opcode, boolean recursionDesired, int responseCode)
+        record Invalid(int id, int opcode, boolean recursionDesired, int responseCode)
                 implements Result {}
 
         /**
@@ -53,10 +53,10 @@ public final class QueryDecoder {
         record Ignored() implements Result {}
     }
 
-    private static final class Malformed extends RuntimeException {
+    private static final class MalformedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private Malformed() {
+        private MalformedException() {
             super("malformed", null, false, false);
         }
     }
@@ -66,7 +66,7 @@ public final class QueryDecoder {
     }
 
     private Result decode() {
-        if (end < HEADER) {
+        if (end < HEADER_BYTES) {
             return new Result.Ignored();
         }
         int id = unsignedShort(0);
@@ -75,20 +75,20 @@ public final class QueryDecoder {
             return new Result.Ignored();
         }
         int opcode = flags >> 11 & 0xf;
-        boolean recursionDesired = (flags & Flags.RECURSION_DESIRED) != 0;
+        boolean recursionDesired = (flags & HeaderFlags.RECURSION_DESIRED) != 0;
         int questions = unsignedShort(4);
         if (questions != 1) {
             int code = questions == 0 ? ResponseCode.SERVFAIL : ResponseCode.FORMERR;
-            return new Result.Unreadable(id, opcode, recursionDesired, code);
+            return new Result.Invalid(id, opcode, recursionDesired, code);
         }
         try {
-            at = HEADER;
-            DomainName name = name();
+            position = HEADER_BYTES;
+            DomainName name = readName();
             int type = nextShort();
             int recordClass = nextShort();
             Optional<Query.Edns> edns =
-                    edns(unsignedShort(6) + unsignedShort(8), unsignedShort(10));
-            return new Result.Asked(
+                    readRecords(unsignedShort(6) + unsignedShort(8), unsignedShort(10));
+            return new Result.Valid(
                     new Query(
                             id,
                             opcode,
@@ -101,62 +101,62 @@ public final class QueryDecoder {
                                     ? Optional.of(new SignedMessage(Arrays.copyOf(bytes, end)))
                                     : Optional.empty(),
                             serial));
-        } catch (Malformed e) {
-            return new Result.Unreadable(id, opcode, recursionDesired, ResponseCode.FORMERR);
+        } catch (MalformedException e) {
+            return new Result.Invalid(id, opcode, recursionDesired, ResponseCode.FORMERR);
         }
     }
 
     /**
  * Reads the query name. Compression is invalid here, because no earlier name exists to point to.
  */
-    private DomainName name() {
-        int start = at;
+    private DomainName readName() {
+        int start = position;
         while (true) {
             int length = nextByte();
             if (length == 0) {
                 break;
             }
             if (length > 63) {
-                throw new Malformed();
+                throw new MalformedException();
             }
             skip(length);
-            if (at - start > 254) {
-                throw new Malformed();
+            if (position - start > 254) {
+                throw new MalformedException();
             }
         }
-        return DomainName.ofWire(Arrays.copyOfRange(bytes, start, at));
+        return DomainName.ofWire(Arrays.copyOfRange(bytes, start, position));
     }
 
 /**
  * Scans the records after the question, notes any SOA serial and TSIG, and returns the OPT record.
  */
-    private Optional<Query.Edns> edns(int before, int additional) {
-        if (before + additional > MAX_RECORDS) {
-            throw new Malformed();
+    private Optional<Query.Edns> readRecords(int answerAndAuthority, int additional) {
+        if (answerAndAuthority + additional > MAX_RECORDS) {
+            throw new MalformedException();
         }
         Optional<Query.Edns> found = Optional.empty();
-        for (int i = 0; i < before + additional; i++) {
-            boolean root = skipName();
+        for (int i = 0; i < answerAndAuthority + additional; i++) {
+            boolean isRoot = skipName();
             int type = nextShort();
             int payload = nextShort();
             int extended = nextShort();
             int extendedFlags = nextShort();
             int length = nextShort();
-            int data = at;
+            int dataStart = position;
             skip(length);
-            if (type == RecordType.SOA && length >= SOA_NUMBERS) {
-                serial = OptionalLong.of(unsignedInt(at - SOA_NUMBERS));
+            if (type == RecordType.SOA && length >= SOA_FIXED_BYTES) {
+                serial = OptionalLong.of(unsignedInt(position - SOA_FIXED_BYTES));
             }
             if (type == RecordType.TSIG) {
                 // TSIG signs everything before it, so it must be the last record (RFC 8945 §5.1).
-                if (i != before + additional - 1 || additional == 0) {
-                    throw new Malformed();
+                if (i != answerAndAuthority + additional - 1 || additional == 0) {
+                    throw new MalformedException();
                 }
                 signed = true;
             }
-            if (type == RecordType.OPT && i >= before) {
-                if (found.isPresent() || !root) {
-                    throw new Malformed();
+            if (type == RecordType.OPT && i >= answerAndAuthority) {
+                if (found.isPresent() || !isRoot) {
+                    throw new MalformedException();
                 }
                 found =
                         Optional.of(
@@ -164,7 +164,7 @@ public final class QueryDecoder {
                                         payload,
                                         extended & 0xff,
                                         (extendedFlags & 0x8000) != 0,
-                                        options(data, data + length)));
+                                        readOptions(dataStart, dataStart + length)));
             }
         }
         return found;
@@ -173,24 +173,24 @@ public final class QueryDecoder {
     /**
  * Reads the EDNS options. Allocates nothing in the common case that there are none.
  */
-    private List<EdnsOption> options(int from, int to) {
+    private List<EdnsOption> readOptions(int from, int to) {
         if (from == to) {
             return List.of();
         }
         List<EdnsOption> options = new ArrayList<>();
-        for (int option = from; option < to; ) {
-            if (to - option < 4) {
-                throw new Malformed();
+        for (int offset = from; offset < to; ) {
+            if (to - offset < 4) {
+                throw new MalformedException();
             }
-            int length = unsignedShort(option + 2);
-            if (length > to - option - 4) {
-                throw new Malformed();
+            int length = unsignedShort(offset + 2);
+            if (length > to - offset - 4) {
+                throw new MalformedException();
             }
             options.add(
                     new EdnsOption(
-                            unsignedShort(option),
-                            Arrays.copyOfRange(bytes, option + 4, option + 4 + length)));
-            option += 4 + length;
+                            unsignedShort(offset),
+                            Arrays.copyOfRange(bytes, offset + 4, offset + 4 + length)));
+            offset += 4 + length;
         }
         return options;
     }
@@ -199,28 +199,28 @@ public final class QueryDecoder {
  * Skips a possibly compressed name. Returns true if it is the root.
  */
     private boolean skipName() {
-        int start = at;
+        int start = position;
         while (true) {
             int length = nextByte();
             if (length == 0) {
-                return at == start + 1;
+                return position == start + 1;
             }
             if ((length & 0xc0) == 0xc0) {
                 skip(1);
                 return false;
             }
             if (length > 63) {
-                throw new Malformed();
+                throw new MalformedException();
             }
             skip(length);
         }
     }
 
     private int nextByte() {
-        if (at >= end) {
-            throw new Malformed();
+        if (position >= end) {
+            throw new MalformedException();
         }
-        return bytes[at++] & 0xff;
+        return bytes[position++] & 0xff;
     }
 
     private int nextShort() {
@@ -228,10 +228,10 @@ public final class QueryDecoder {
     }
 
     private void skip(int count) {
-        if (count > end - at) {
-            throw new Malformed();
+        if (count > end - position) {
+            throw new MalformedException();
         }
-        at += count;
+        position += count;
     }
 
     private long unsignedInt(int offset) {

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 public final class RecordClass {
     public static final int ANY = 255;
 
-    private static final Map<String, Integer> NUMBERS =
+    private static final Map<String, Integer> BY_NAME =
             Map.of("IN", 1, "CS", 2, "CH", 3, "HS", 4, "NONE", 254, "ANY", ANY);
 
     private RecordClass() {}
@@ -18,7 +18,7 @@ public final class RecordClass {
  * Returns the mnemonic, such as {@code IN}, or the generic form, such as {@code CLASS32}.
  */
     public static String name(int recordClass) {
-        return NUMBERS.entrySet().stream()
+        return BY_NAME.entrySet().stream()
                 .filter(entry -> entry.getValue() == recordClass)
                 .findAny()
                 .map(Map.Entry::getKey)
@@ -28,8 +28,8 @@ public final class RecordClass {
     /**
  * Returns the class for an upper-case mnemonic, or empty if it is unknown.
  */
-    public static OptionalInt named(String name) {
-        Integer number = NUMBERS.get(name);
+    public static OptionalInt parse(String name) {
+        Integer number = BY_NAME.get(name);
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);
     }
 }

@@ -45,7 +45,7 @@ public final class RecordType {
     /**
  * Returns the type for a case-insensitive mnemonic, or empty if it is unknown.
  */
-    public static OptionalInt named(String name) {
+    public static OptionalInt parse(String name) {
         int type = Type.value(name);
         return type < 0 ? OptionalInt.empty() : OptionalInt.of(type);
     }

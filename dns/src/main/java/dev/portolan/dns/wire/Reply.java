@@ -9,31 +9,31 @@ import java.util.function.UnaryOperator;
 /**
  * A DNS response before it is encoded. Immutable.
  * @param code a {@link ResponseCode}
- * @param flags the bits defined in {@link Flags}; RD and CD are copied from the query unless {@link #with(int, boolean)} overrides them
- * @param delivery the clients that may receive this reply
+ * @param flags the bits defined in {@link HeaderFlags}; RD and CD are copied from the query unless {@link #with(int, boolean)} overrides them
+ * @param audience the clients that may receive this reply
  * @param options the EDNS options, sent only if the query used EDNS
  * @param source the name of the plugin that created the reply, for metrics and logs
  * @param error an error message for logs, or an empty string
- * @param seal signs the encoded message
+ * @param signer signs the encoded message
  */
 public record Reply(
         int code,
         int flags,
-        Delivery delivery,
+        Audience audience,
         List<ResourceRecord> answers,
         List<ResourceRecord> authority,
         List<ResourceRecord> additional,
         List<EdnsOption> options,
         String source,
         String error,
-        Optional<Seal> seal) {
+        Optional<MessageSigner> signer) {
     /**
  * Creates a reply without a TSIG signature.
  */
     public Reply(
             int code,
             int flags,
-            Delivery delivery,
+            Audience audience,
             List<ResourceRecord> answers,
             List<ResourceRecord> authority,
             List<ResourceRecord> additional,
@@ -43,7 +43,7 @@ public record Reply(
         this(
                 code,
                 flags,
-                delivery,
+                audience,
                 answers,
                 authority,
                 additional,
@@ -56,33 +56,33 @@ public record Reply(
     /**
  * The clients that may receive a reply, which determines whether it can be cached.
  */
-    public static final class Delivery {
+    public static final class Audience {
         /**
  * Valid for every client that sends the same query.
  */
-        public static final Delivery EVERYBODY = new Delivery(Optional.empty());
+        public static final Audience ALL_CLIENTS = new Audience(Optional.empty());
 
         /**
  * No response is sent.
  */
-        public static final Delivery NOBODY = new Delivery(Optional.empty());
+        public static final Audience NONE = new Audience(Optional.empty());
 
         /**
  * Valid only for the requesting client. The record order is significant.
  */
-        private static final Delivery THIS_CLIENT = new Delivery(Optional.empty());
+        private static final Audience THIS_CLIENT = new Audience(Optional.empty());
 
-        private final Optional<Repeat> repeat;
+        private final Optional<ClientScope> scope;
 
-        private Delivery(Optional<Repeat> repeat) {
-            this.repeat = repeat;
+        private Audience(Optional<ClientScope> scope) {
+            this.scope = scope;
         }
 
         /**
  * Returns the clients that may share a client-specific reply, or empty if they are unknown.
  */
-        public Optional<Repeat> repeat() {
-            return repeat;
+        public Optional<ClientScope> scope() {
+            return scope;
         }
     }
 
@@ -90,18 +90,18 @@ public record Reply(
  * The set of clients that may share a client-specific reply.
  */
     @FunctionalInterface
-    public interface Repeat {
+    public interface ClientScope {
         /**
  * Returns true if this client would now get the same reply to the same query. Must be fast and thread-safe.
  */
-        boolean isGoodFor(InetAddress client);
+        boolean includes(InetAddress client);
     }
 
     /**
  * Returns a marker that makes the server drop the query without responding.
  */
-    public static Reply silence(String source) {
-        return bare(ResponseCode.NOERROR, 0, source, "").with(Delivery.NOBODY);
+    public static Reply drop(String source) {
+        return empty(ResponseCode.NOERROR, 0, source, "").with(Audience.NONE);
     }
 
     public Reply {
@@ -116,7 +116,7 @@ public record Reply(
  */
     public static Reply answer(
             String source, List<ResourceRecord> answers, List<ResourceRecord> additional) {
-        return bare(ResponseCode.NOERROR, Flags.AUTHORITATIVE, source, "")
+        return empty(ResponseCode.NOERROR, HeaderFlags.AUTHORITATIVE, source, "")
                 .withSections(answers, List.of(), additional);
     }
 
@@ -124,7 +124,7 @@ public record Reply(
  * Returns an authoritative NXDOMAIN or NODATA reply. The SOA record sets the negative caching TTL (RFC 2308).
  */
     public static Reply negative(String source, int code, ResourceRecord soa) {
-        return bare(code, Flags.AUTHORITATIVE, source, "")
+        return empty(code, HeaderFlags.AUTHORITATIVE, source, "")
                 .withSections(List.of(), List.of(soa), List.of());
     }
 
@@ -132,24 +132,24 @@ public record Reply(
  * Returns an error reply without records.
  */
     public static Reply failure(int code, String source, String error) {
-        return bare(code, 0, source, error);
+        return empty(code, 0, source, error);
     }
 
     /**
  * Returns an error reply with an Extended DNS Error.
  */
-    public static Reply failure(int code, ExtendedError why, String source, String error) {
-        return failure(code, source, error).with(why.option());
+    public static Reply failure(int code, ExtendedError reason, String source, String error) {
+        return failure(code, source, error).with(reason.option());
     }
 
     /**
  * Returns a reply with the given flags and no records.
  */
-    public static Reply bare(int code, int flags, String source, String error) {
+    public static Reply empty(int code, int flags, String source, String error) {
         return new Reply(
                 code,
                 flags,
-                Delivery.EVERYBODY,
+                Audience.ALL_CLIENTS,
                 List.of(),
                 List.of(),
                 List.of(),
@@ -165,36 +165,36 @@ public record Reply(
         return new Reply(
                 code,
                 flags,
-                delivery,
+                audience,
                 newAnswers,
                 newAuthority,
                 newAdditional,
                 options,
                 source,
                 error,
-                seal);
+                signer);
     }
 
     /**
  * Returns a copy with a function applied to every record.
  */
-    public Reply withEach(UnaryOperator<ResourceRecord> change) {
+    public Reply mapRecords(UnaryOperator<ResourceRecord> mapper) {
         return withSections(
-                changed(answers, change), changed(authority, change), changed(additional, change));
+                map(answers, mapper), map(authority, mapper), map(additional, mapper));
     }
 
     /**
  * Returns this reply with all TTLs capped.
  */
     public Reply withTtlAtMost(long seconds) {
-        return isWithin(answers, seconds)
-                        && isWithin(authority, seconds)
-                        && isWithin(additional, seconds)
+        return hasTtlsAtMost(answers, seconds)
+                        && hasTtlsAtMost(authority, seconds)
+                        && hasTtlsAtMost(additional, seconds)
                 ? this
-                : withEach(record -> record.withTtl(Math.min(record.ttl(), seconds)));
+                : mapRecords(record -> record.withTtl(Math.min(record.ttl(), seconds)));
     }
 
-    private static boolean isWithin(List<ResourceRecord> records, long seconds) {
+    private static boolean hasTtlsAtMost(List<ResourceRecord> records, long seconds) {
         for (ResourceRecord record : records) {
             if (record.ttl() > seconds) {
                 return false;
@@ -203,130 +203,130 @@ public record Reply(
         return true;
     }
 
-    private static List<ResourceRecord> changed(
-            List<ResourceRecord> records, UnaryOperator<ResourceRecord> change) {
+    private static List<ResourceRecord> map(
+            List<ResourceRecord> records, UnaryOperator<ResourceRecord> mapper) {
         if (records.isEmpty()) {
             return records;
         }
-        List<ResourceRecord> changed = new ArrayList<>(records.size());
+        List<ResourceRecord> mapped = new ArrayList<>(records.size());
         for (ResourceRecord record : records) {
-            changed.add(change.apply(record));
+            mapped.add(mapper.apply(record));
         }
-        return changed;
+        return mapped;
     }
 
     /**
  * Returns a copy with the EDNS options replaced.
  */
-    public Reply withOptions(List<EdnsOption> others) {
+    public Reply withOptions(List<EdnsOption> newOptions) {
         return new Reply(
-                code, flags, delivery, answers, authority, additional, others, source, error, seal);
+                code, flags, audience, answers, authority, additional, newOptions, source, error, signer);
     }
 
     public Reply withCode(int newCode) {
         return new Reply(
                 newCode,
                 flags,
-                delivery,
+                audience,
                 answers,
                 authority,
                 additional,
                 options,
                 source,
                 error,
-                seal);
+                signer);
     }
 
     /**
  * Returns a copy with one flag set or cleared, regardless of the query.
  */
-    public Reply with(int flag, boolean set) {
+    public Reply withFlag(int flag, boolean set) {
         return new Reply(
                 code,
-                Flags.inReply(flags, flag, set),
-                delivery,
+                HeaderFlags.withOverride(flags, flag, set),
+                audience,
                 answers,
                 authority,
                 additional,
                 options,
                 source,
                 error,
-                seal);
+                signer);
     }
 
     /**
  * Returns a copy with an EDNS option added.
  */
     public Reply with(EdnsOption option) {
-        List<EdnsOption> more = new ArrayList<>(options);
-        more.add(option);
+        List<EdnsOption> extended = new ArrayList<>(options);
+        extended.add(option);
         return new Reply(
-                code, flags, delivery, answers, authority, additional, more, source, error, seal);
+                code, flags, audience, answers, authority, additional, extended, source, error, signer);
     }
 
-    private Reply with(Delivery other) {
+    private Reply with(Audience newAudience) {
         return new Reply(
-                code, flags, other, answers, authority, additional, options, source, error, seal);
+                code, flags, newAudience, answers, authority, additional, options, source, error, signer);
     }
 
     /**
  * Returns a copy that is signed after encoding.
  */
-    public Reply with(Seal signature) {
+    public Reply with(MessageSigner newSigner) {
         return new Reply(
                 code,
                 flags,
-                delivery,
+                audience,
                 answers,
                 authority,
                 additional,
                 options,
                 source,
                 error,
-                Optional.of(signature));
+                Optional.of(newSigner));
     }
 
     /**
  * Returns a client-specific copy that may be reused for the clients in {@code scope}.
  */
-    public Reply forClients(Repeat others) {
-        return with(new Delivery(Optional.of(others)));
+    public Reply forClients(ClientScope scope) {
+        return with(new Audience(Optional.of(scope)));
     }
 
     /**
  * Returns a copy that must not be reordered or reused for other clients.
  */
     public Reply forThisClientOnly() {
-        return with(Delivery.THIS_CLIENT);
+        return with(Audience.THIS_CLIENT);
     }
 
     public boolean authoritative() {
-        return (flags & Flags.AUTHORITATIVE) != 0;
+        return (flags & HeaderFlags.AUTHORITATIVE) != 0;
     }
 
     /**
  * Returns true if TC is already set before encoding, for example by an upstream.
  */
     public boolean truncated() {
-        return (flags & Flags.TRUNCATED) != 0;
+        return (flags & HeaderFlags.TRUNCATED) != 0;
     }
 
     /**
  * Returns true unless the reply is valid for all clients.
  */
-    public boolean clientOnly() {
-        return delivery != Delivery.EVERYBODY;
+    public boolean isClientSpecific() {
+        return audience != Audience.ALL_CLIENTS;
     }
 
     /**
  * Returns the records of the answer, authority and additional sections.
  */
-    public List<ResourceRecord> all() {
-        List<ResourceRecord> all =
+    public List<ResourceRecord> allRecords() {
+        List<ResourceRecord> records =
                 new ArrayList<>(answers.size() + authority.size() + additional.size());
-        all.addAll(answers);
-        all.addAll(authority);
-        all.addAll(additional);
-        return all;
+        records.addAll(answers);
+        records.addAll(authority);
+        records.addAll(additional);
+        return records;
     }
 }

@@ -9,26 +9,26 @@ public final class ReplyEncoder {
     /**
  * The maximum size of a message over TCP.
  */
-    public static final int MAX_MESSAGE = 65_535;
+    public static final int MAX_MESSAGE_BYTES = 65_535;
 
     private static final int OPT_LENGTH = 11;
 
-    private static final int QUESTION = 12;
+    private static final int QUESTION_OFFSET = 12;
 
     private static final int MAX_POINTER = 0x3fff;
-    private static final int TABLE = 512;
+    private static final int COMPRESSION_SLOTS = 512;
 
-    private final byte[] buffer = new byte[MAX_MESSAGE + 1024];
-    private final short[] suffixes = new short[TABLE];
-    private final short[] used = new short[TABLE / 2];
+    private final byte[] buffer = new byte[MAX_MESSAGE_BYTES + 1024];
+    private final short[] suffixOffsets = new short[COMPRESSION_SLOTS];
+    private final short[] usedSlots = new short[COMPRESSION_SLOTS / 2];
     private int usedCount;
-    private int at;
+    private int position;
     private int limit;
 
     /**
  * The owner of most records, which can be compressed without a table lookup.
  */
-    private DomainName asked = DomainName.ROOT;
+    private DomainName queryName = DomainName.ROOT;
 
     /**
  * Returns the buffer that holds the last encoded message.
@@ -49,20 +49,20 @@ public final class ReplyEncoder {
     /**
  * Encodes a reply, but does not set TC if only additional records are omitted (RFC 2181 §9).
  */
-    public int encodeEssentials(Query query, Reply reply, int maxSize) {
+    public int encodeWithOptionalAdditional(Query query, Reply reply, int maxSize) {
         return encode(query, reply, maxSize, false);
     }
 
     private int encode(Query query, Reply reply, int maxSize, boolean needsAdditional) {
         int flags = putHeader(query, reply, maxSize);
         int answers = putRecords(reply.answers());
-        boolean whole = answers == reply.answers().size();
-        int authority = whole ? putRecords(reply.authority()) : 0;
-        whole = whole && authority == reply.authority().size();
-        int additional = whole ? putRecords(reply.additional()) : 0;
-        whole = whole && (additional == reply.additional().size() || !needsAdditional);
-        if (!whole || reply.truncated()) {
-            setShort(2, flags | Flags.TRUNCATED);
+        boolean complete = answers == reply.answers().size();
+        int authority = complete ? putRecords(reply.authority()) : 0;
+        complete = complete && authority == reply.authority().size();
+        int additional = complete ? putRecords(reply.additional()) : 0;
+        complete = complete && (additional == reply.additional().size() || !needsAdditional);
+        if (!complete || reply.truncated()) {
+            setShort(2, flags | HeaderFlags.TRUNCATED);
         }
         setShort(6, answers);
         setShort(8, authority);
@@ -79,8 +79,8 @@ public final class ReplyEncoder {
  * @param first the index of the first unsent record
  * @return the length of the message
  */
-    public int encodePart(Query query, Reply reply, int first) {
-        putHeader(query, reply, MAX_MESSAGE);
+    public int encodeTransferPart(Query query, Reply reply, int first) {
+        putHeader(query, reply, MAX_MESSAGE_BYTES);
         setShort(6, putRecords(reply.answers().subList(first, reply.answers().size())));
         if (query.edns().isPresent()) {
             putOpt(query.edns().get(), reply);
@@ -103,15 +103,15 @@ public final class ReplyEncoder {
         int flags =
                 0x8000
                         | query.opcode() << 11
-                        | Flags.sent(query.flags(), reply.flags())
+                        | HeaderFlags.forResponse(query.flags(), reply.flags())
                         | (reply.code() & 0xf);
         begin(query.id(), flags, 1);
         limit =
-                Math.min(maxSize, MAX_MESSAGE)
+                Math.min(maxSize, MAX_MESSAGE_BYTES)
                         - (query.edns().isPresent() ? OPT_LENGTH + length(reply.options()) : 0)
-                        - (reply.seal().isPresent() ? reply.seal().get().room() : 0);
-        asked = query.name();
-        putName(asked);
+                        - (reply.signer().isPresent() ? reply.signer().get().maxBytes() : 0);
+        queryName = query.name();
+        putName(queryName);
         putShort(query.type());
         putShort(query.recordClass());
         return flags;
@@ -119,27 +119,27 @@ public final class ReplyEncoder {
 
     private int finish(Reply reply) {
         int length = finish();
-        return reply.seal().isPresent() ? reply.seal().get().append(buffer, length) : length;
+        return reply.signer().isPresent() ? reply.signer().get().append(buffer, length) : length;
     }
 
     /**
  * Encodes a header-only error response to a malformed query, and returns its length.
  */
-    public int encodeHeader(QueryDecoder.Result.Unreadable unreadable) {
+    public int encodeHeader(QueryDecoder.Result.Invalid invalid) {
         begin(
-                unreadable.id(),
+                invalid.id(),
                 0x8000
-                        | unreadable.opcode() << 11
-                        | (unreadable.recursionDesired() ? 0x0100 : 0)
-                        | unreadable.responseCode(),
+                        | invalid.opcode() << 11
+                        | (invalid.recursionDesired() ? 0x0100 : 0)
+                        | invalid.responseCode(),
                 0);
-        return at;
+        return position;
     }
 
     private void begin(int id, int flags, int questions) {
-        at = 0;
+        position = 0;
         usedCount = 0;
-        limit = MAX_MESSAGE;
+        limit = MAX_MESSAGE_BYTES;
         putShort(id);
         putShort(flags);
         putShort(questions);
@@ -150,21 +150,21 @@ public final class ReplyEncoder {
 
     private int finish() {
         for (int i = 0; i < usedCount; i++) {
-            suffixes[used[i]] = 0;
+            suffixOffsets[usedSlots[i]] = 0;
         }
-        return at;
+        return position;
     }
 
     private int putRecords(List<ResourceRecord> records) {
         int count = 0;
         for (ResourceRecord record : records) {
-            int start = at;
-            int marks = usedCount;
+            int start = position;
+            int usedBefore = usedCount;
             putRecord(record);
-            if (at > limit) {
-                at = start;
-                while (usedCount > marks) {
-                    suffixes[used[--usedCount]] = 0;
+            if (position > limit) {
+                position = start;
+                while (usedCount > usedBefore) {
+                    suffixOffsets[usedSlots[--usedCount]] = 0;
                 }
                 return count;
             }
@@ -175,25 +175,25 @@ public final class ReplyEncoder {
 
     private void putRecord(ResourceRecord record) {
         byte[] data = record.data();
-        if (at + record.owner().length() + 10 + data.length > limit + 512
-                || data.length > MAX_MESSAGE) {
-            at = limit + 1;
+        if (position + record.owner().length() + 10 + data.length > limit + 512
+                || data.length > MAX_MESSAGE_BYTES) {
+            position = limit + 1;
             return;
         }
         putOwner(record.owner());
         putShort(record.type());
         putShort(record.recordClass());
         putInt(record.ttl());
-        int lengthAt = at;
-        at += 2;
-        putData(record.type(), data);
-        setShort(lengthAt, at - lengthAt - 2);
+        int lengthOffset = position;
+        position += 2;
+        putRdata(record.type(), data);
+        setShort(lengthOffset, position - lengthOffset - 2);
     }
 
     @SuppressWarnings("ReferenceEquality") // Only a fast path: the table lookup finds equal names too.
     private void putOwner(DomainName owner) {
-        if (owner == asked && !owner.isRoot()) {
-            putShort(0xc000 | QUESTION);
+        if (owner == queryName && !owner.isRoot()) {
+            putShort(0xc000 | QUESTION_OFFSET);
         } else {
             putName(owner);
         }
@@ -202,21 +202,21 @@ public final class ReplyEncoder {
     /**
  * Writes RDATA. Names in it may be compressed only for the types of RFC 1035 (RFC 3597 §4).
  */
-    private void putData(int type, byte[] data) {
+    private void putRdata(int type, byte[] data) {
         int from = 0;
         switch (type) {
-            case RecordType.NS, RecordType.CNAME, RecordType.PTR -> from = putNameOf(data, 0);
-            case RecordType.SOA -> from = putNameOf(data, putNameOf(data, 0));
+            case RecordType.NS, RecordType.CNAME, RecordType.PTR -> from = putRdataName(data, 0);
+            case RecordType.SOA -> from = putRdataName(data, putRdataName(data, 0));
             case RecordType.MX -> {
                 putBytes(data, 0, 2);
-                from = putNameOf(data, 2);
+                from = putRdataName(data, 2);
             }
             default -> {}
         }
         putBytes(data, from, data.length - from);
     }
 
-    private int putNameOf(byte[] data, int from) {
+    private int putRdataName(byte[] data, int from) {
         int end = from;
         while (data[end] != 0) {
             end += 1 + (data[end] & 0xff);
@@ -230,20 +230,20 @@ public final class ReplyEncoder {
     }
 
     private void putLabels(byte[] name, int from) {
-        int start = at;
+        int start = position;
         for (int label = from; name[label] != 0; label += 1 + (name[label] & 0xff)) {
             int slot = slot(name, label, start);
-            if (suffixes[slot] != 0) {
-                putShort(0xc000 | suffixes[slot]);
+            if (suffixOffsets[slot] != 0) {
+                putShort(0xc000 | suffixOffsets[slot]);
                 return;
             }
-            if (at <= MAX_POINTER && usedCount < used.length) {
-                suffixes[slot] = (short) at;
-                used[usedCount++] = (short) slot;
+            if (position <= MAX_POINTER && usedCount < usedSlots.length) {
+                suffixOffsets[slot] = (short) position;
+                usedSlots[usedCount++] = (short) slot;
             }
             putBytes(name, label, 1 + (name[label] & 0xff));
         }
-        buffer[at++] = 0;
+        buffer[position++] = 0;
     }
 
     /**
@@ -257,10 +257,10 @@ public final class ReplyEncoder {
                 hash = hash * 31 + name[i];
             }
         }
-        int slot = (hash ^ hash >>> 16) & TABLE - 1;
-        while (suffixes[slot] != 0
-                && (suffixes[slot] >= start || !sameName(name, label, suffixes[slot]))) {
-            slot = slot + 1 & TABLE - 1;
+        int slot = (hash ^ hash >>> 16) & COMPRESSION_SLOTS - 1;
+        while (suffixOffsets[slot] != 0
+                && (suffixOffsets[slot] >= start || !sameName(name, label, suffixOffsets[slot]))) {
+            slot = slot + 1 & COMPRESSION_SLOTS - 1;
         }
         return slot;
     }
@@ -269,26 +269,26 @@ public final class ReplyEncoder {
  * Compares case-sensitively, because compression must preserve the case of each name.
  */
     private boolean sameName(byte[] name, int label, int offset) {
-        int mine = label;
-        int theirs = offset;
+        int nameIndex = label;
+        int bufferIndex = offset;
         while (true) {
-            while ((buffer[theirs] & 0xc0) == 0xc0) {
-                theirs = (buffer[theirs] & 0x3f) << 8 | (buffer[theirs + 1] & 0xff);
+            while ((buffer[bufferIndex] & 0xc0) == 0xc0) {
+                bufferIndex = (buffer[bufferIndex] & 0x3f) << 8 | (buffer[bufferIndex + 1] & 0xff);
             }
-            int length = name[mine];
-            if (buffer[theirs] != length) {
+            int length = name[nameIndex];
+            if (buffer[bufferIndex] != length) {
                 return false;
             }
             if (length == 0) {
                 return true;
             }
             for (int i = 1; i <= length; i++) {
-                if (name[mine + i] != buffer[theirs + i]) {
+                if (name[nameIndex + i] != buffer[bufferIndex + i]) {
                     return false;
                 }
             }
-            mine += length + 1;
-            theirs += length + 1;
+            nameIndex += length + 1;
+            bufferIndex += length + 1;
         }
     }
 
@@ -301,11 +301,11 @@ public final class ReplyEncoder {
     }
 
     private void putOpt(Query.Edns edns, Reply reply) {
-        buffer[at++] = 0;
+        buffer[position++] = 0;
         putShort(RecordType.OPT);
         putShort(edns.payload());
-        buffer[at++] = (byte) (reply.code() >> 4);
-        buffer[at++] = 0;
+        buffer[position++] = (byte) (reply.code() >> 4);
+        buffer[position++] = 0;
         putShort(edns.dnssecOk() ? 0x8000 : 0);
         putShort(length(reply.options()));
         for (EdnsOption option : reply.options()) {
@@ -316,8 +316,8 @@ public final class ReplyEncoder {
     }
 
     private void putBytes(byte[] bytes, int from, int count) {
-        System.arraycopy(bytes, from, buffer, at, count);
-        at += count;
+        System.arraycopy(bytes, from, buffer, position, count);
+        position += count;
     }
 
     private void putInt(long value) {
@@ -326,8 +326,8 @@ public final class ReplyEncoder {
     }
 
     private void putShort(int value) {
-        buffer[at++] = (byte) (value >> 8);
-        buffer[at++] = (byte) value;
+        buffer[position++] = (byte) (value >> 8);
+        buffer[position++] = (byte) value;
     }
 
     private void setShort(int offset, int value) {

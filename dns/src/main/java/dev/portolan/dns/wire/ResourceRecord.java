@@ -150,7 +150,7 @@ public final class ResourceRecord {
  * Returns the name in the RDATA, such as a CNAME, SRV or MX target, or the primary server of an SOA. Returns empty for types without one.
  */
     public Optional<DomainName> target() {
-        int from = targetAt();
+        int from = targetOffset();
         return from < 0
                 ? Optional.empty()
                 : Optional.of(DomainName.ofWire(Arrays.copyOfRange(data, from, endOfName(from))));
@@ -160,21 +160,21 @@ public final class ResourceRecord {
  * Returns a copy with another target, or this record if its type has no target.
  */
     public ResourceRecord withTarget(DomainName target) {
-        int from = targetAt();
+        int from = targetOffset();
         if (from < 0) {
             return this;
         }
         int end = endOfName(from);
-        byte[] changed =
+        byte[] newData =
                 ByteBuffer.allocate(data.length - (end - from) + target.length())
                         .put(data, 0, from)
                         .put(target.wire())
                         .put(data, end, data.length - end)
                         .array();
-        return new ResourceRecord(owner, type, recordClass, ttl, changed);
+        return new ResourceRecord(owner, type, recordClass, ttl, newData);
     }
 
-    private int targetAt() {
+    private int targetOffset() {
         return switch (type) {
             case RecordType.NS,
                     RecordType.CNAME,
@@ -185,22 +185,22 @@ public final class ResourceRecord {
             case RecordType.MX, RecordType.SVCB, RecordType.HTTPS -> 2;
             case RecordType.SRV -> 6;
             case RecordType.NAPTR -> {
-                int at = 4;
+                int position = 4;
                 for (int string = 0; string < 3; string++) {
-                    at += 1 + (data[at] & 0xff);
+                    position += 1 + (data[position] & 0xff);
                 }
-                yield at;
+                yield position;
             }
             default -> -1;
         };
     }
 
     private int endOfName(int from) {
-        int at = from;
-        while (data[at] != 0) {
-            at += 1 + (data[at] & 0xff);
+        int position = from;
+        while (data[position] != 0) {
+            position += 1 + (data[position] & 0xff);
         }
-        return at + 1;
+        return position + 1;
     }
 
     /**

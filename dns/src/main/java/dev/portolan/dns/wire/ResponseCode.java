@@ -16,7 +16,7 @@ public final class ResponseCode {
     public static final int YXDOMAIN = 6;
     public static final int BADVERS = 16;
 
-    private static final Map<String, Integer> NUMBERS =
+    private static final Map<String, Integer> BY_NAME =
             Map.ofEntries(
                     Map.entry("NOERROR", NOERROR),
                     Map.entry("FORMERR", FORMERR),
@@ -45,8 +45,8 @@ public final class ResponseCode {
     /**
  * Returns the code for an upper-case mnemonic, or empty if it is unknown.
  */
-    public static OptionalInt named(String name) {
-        Integer code = NUMBERS.get(name);
+    public static OptionalInt parse(String name) {
+        Integer code = BY_NAME.get(name);
         return code == null ? OptionalInt.empty() : OptionalInt.of(code);
     }
 

@@ -13,7 +13,7 @@ final class CanonicalOrder {
     /**
  * Returns a string that sorts in canonical order: the labels from right to left, each terminated by a zero. The bytes 0 and 1 are escaped so that they sort after the terminator.
  */
-    static String key(DomainName name) {
+    static String sortKey(DomainName name) {
         var key = new StringBuilder(name.length());
         List<String> labels = name.labelsBelow(DomainName.ROOT);
         for (String label : labels.reversed()) {

@@ -24,12 +24,12 @@ record RecordSet(
     /**
  * Returns a copy with the TTLs of all records and signatures capped.
  */
-    RecordSet keptFor(long seconds) {
+    RecordSet withTtlAtMost(long seconds) {
         return new RecordSet(
-                type, keptFor(records, seconds), keptFor(signatures, seconds), targets);
+                type, withTtlAtMost(records, seconds), withTtlAtMost(signatures, seconds), targets);
     }
 
-    private static List<ResourceRecord> keptFor(List<ResourceRecord> records, long seconds) {
+    private static List<ResourceRecord> withTtlAtMost(List<ResourceRecord> records, long seconds) {
         return records.stream()
                 .map(record -> record.withTtl(Math.min(record.ttl(), seconds)))
                 .toList();

@@ -18,7 +18,7 @@ import java.util.Set;
  * An authoritative zone in memory. Immutable; each version is a new object.
  */
 public final class Zone {
-    private static final int SOA_NUMBERS = 20;
+    private static final int SOA_FIXED_BYTES = 20;
 
     private final DomainName origin;
     private final Timers timers;
@@ -27,8 +27,8 @@ public final class Zone {
     private final ZoneNode apex;
     private final RecordSet soa;
     private final RecordSet negativeSoa;
-    private final Proofs proofs;
-    private final boolean isBare;
+    private final DenialProofs proofs;
+    private final boolean hasOnlySoaAndNs;
     private final ZoneHistory history;
 
     /**
@@ -39,7 +39,7 @@ public final class Zone {
     public record Timers(long serial, long refresh, long retry, long expire, long minimum) {
         public static Timers of(ResourceRecord soa) {
             byte[] data = soa.dataCopy();
-            ByteBuffer numbers = ByteBuffer.wrap(data, data.length - SOA_NUMBERS, SOA_NUMBERS);
+            ByteBuffer numbers = ByteBuffer.wrap(data, data.length - SOA_FIXED_BYTES, SOA_FIXED_BYTES);
             return new Timers(
                     Integer.toUnsignedLong(numbers.getInt()),
                     Integer.toUnsignedLong(numbers.getInt()),
@@ -51,15 +51,15 @@ public final class Zone {
         /**
  * Returns true if this serial is greater in serial number arithmetic (RFC 1982).
  */
-        public boolean isNewerThan(long other) {
-            return (int) (serial - other) > 0;
+        public boolean isNewerThan(long otherSerial) {
+            return (int) (serial - otherSerial) > 0;
         }
 
         /**
  * Returns true if this serial is smaller in serial number arithmetic (RFC 1982).
  */
-        public boolean isOlderThan(long other) {
-            return (int) (other - serial) > 0;
+        public boolean isOlderThan(long otherSerial) {
+            return (int) (otherSerial - serial) > 0;
         }
     }
 
@@ -69,7 +69,7 @@ public final class Zone {
             Map<DomainName, ZoneNode> nodes,
             ZoneNode apex,
             RecordSet soa,
-            Proofs proofs,
+            DenialProofs proofs,
             ZoneHistory history) {
         this.origin = origin;
         this.records = List.copyOf(records);
@@ -77,9 +77,9 @@ public final class Zone {
         this.apex = apex;
         this.soa = soa;
         this.timers = Timers.of(soa.records().getFirst());
-        this.negativeSoa = soa.keptFor(timers.minimum());
+        this.negativeSoa = soa.withTtlAtMost(timers.minimum());
         this.proofs = proofs;
-        this.isBare =
+        this.hasOnlySoaAndNs =
                 nodes.size() == 1
                         && this.records.stream()
                                 .allMatch(record ->
@@ -100,15 +100,15 @@ public final class Zone {
     /**
  * Returns a copy whose IXFR history continues that of the previous version. The history is empty if the serial did not increase.
  */
-    public Zone after(Zone before) {
+    public Zone withHistoryFrom(Zone previous) {
         return with(
-                timers.isNewerThan(before.timers.serial())
-                        ? before.history.with(ZoneChange.between(before, this), size())
+                timers.isNewerThan(previous.timers.serial())
+                        ? previous.history.append(ZoneChange.between(previous, this), size())
                         : ZoneHistory.NONE);
     }
 
-    private Zone with(ZoneHistory other) {
-        return new Zone(origin, records, nodes, apex, soa, proofs, other);
+    private Zone with(ZoneHistory newHistory) {
+        return new Zone(origin, records, nodes, apex, soa, proofs, newHistory);
     }
 
     /**
@@ -117,19 +117,19 @@ public final class Zone {
  */
     public Zone with(List<ZoneChange> changes) throws ZoneException {
         Set<ResourceRecord> changed = new HashSet<>(withoutSoa());
-        ResourceRecord newest = soa();
+        ResourceRecord latestSoa = soa();
         for (ZoneChange change : changes) {
-            long serial = Timers.of(change.before()).serial();
-            if (serial != Timers.of(newest).serial()) {
+            long serial = Timers.of(change.oldSoa()).serial();
+            if (serial != Timers.of(latestSoa).serial()) {
                 throw new ZoneException("cannot apply a change based on version " + serial + " of " + origin + ": the zone has another serial");
             }
             change.applyTo(changed);
-            newest = change.after();
+            latestSoa = change.newSoa();
         }
-        List<ResourceRecord> all = new ArrayList<>(changed.size() + 1);
-        all.add(newest);
-        all.addAll(changed);
-        return of(origin, all).after(this);
+        List<ResourceRecord> result = new ArrayList<>(changed.size() + 1);
+        result.add(latestSoa);
+        result.addAll(changed);
+        return of(origin, result).withHistoryFrom(this);
     }
 
     /**
@@ -143,14 +143,14 @@ public final class Zone {
  * Looks up a name with the rules of CoreDNS.
  */
     public ZoneAnswer lookup(DomainName name, int type, boolean dnssec) {
-        return lookup(name, type, dnssec, Rules.COREDNS);
+        return lookup(name, type, dnssec, AnswerRules.COREDNS);
     }
 
     /**
  * Looks up a name, which must be within the zone.
  * @param dnssec true to include signatures and denial proofs
  */
-    public ZoneAnswer lookup(DomainName name, int type, boolean dnssec, Rules rules) {
+    public ZoneAnswer lookup(DomainName name, int type, boolean dnssec, AnswerRules rules) {
         if (!name.isWithin(origin)) {
             throw new IllegalArgumentException(name + " is not within " + origin);
         }
@@ -179,12 +179,12 @@ public final class Zone {
     /**
  * Returns all records, with the SOA first and last (RFC 5936 §2.2).
  */
-    public List<ResourceRecord> transfer() {
-        List<ResourceRecord> all = new ArrayList<>(records.size() + 1);
-        all.add(soa());
-        all.addAll(withoutSoa());
-        all.add(soa());
-        return all;
+    public List<ResourceRecord> axfrRecords() {
+        List<ResourceRecord> result = new ArrayList<>(records.size() + 1);
+        result.add(soa());
+        result.addAll(withoutSoa());
+        result.add(soa());
+        return result;
     }
 
     List<ResourceRecord> withoutSoa() {
@@ -226,11 +226,11 @@ public final class Zone {
     /**
  * Returns true if the zone has only its apex SOA and NS records. CoreDNS then returns NXDOMAIN for other types at the apex.
  */
-    boolean isBare() {
-        return isBare;
+    boolean hasOnlySoaAndNs() {
+        return hasOnlySoaAndNs;
     }
 
-    Proofs proofs() {
+    DenialProofs proofs() {
         return proofs;
     }
 }

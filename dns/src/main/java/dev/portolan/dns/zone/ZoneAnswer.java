@@ -10,8 +10,8 @@ import java.util.Optional;
  * The result of a zone lookup.
  * @param code a {@link dev.portolan.dns.wire.ResponseCode}
  * @param authoritative false for a referral or a failure
- * @param leadsTo the target of the last CNAME in {@code answers}, if it is outside the zone
- * @param isUnknown true if the zone has no records of any type for the query name
+ * @param externalTarget the target of the last CNAME in {@code answers}, if it is outside the zone
+ * @param isUnknownName true if the zone has no records of any type for the query name
  */
 public record ZoneAnswer(
         int code,
@@ -19,8 +19,8 @@ public record ZoneAnswer(
         List<ResourceRecord> answers,
         List<ResourceRecord> authority,
         List<ResourceRecord> additional,
-        Optional<DomainName> leadsTo,
-        boolean isUnknown) {
+        Optional<DomainName> externalTarget,
+        boolean isUnknownName) {
     public ZoneAnswer {
         answers = List.copyOf(answers);
         authority = List.copyOf(authority);

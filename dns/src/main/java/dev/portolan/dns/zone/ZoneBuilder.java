@@ -18,9 +18,9 @@ import java.util.Set;
  */
 final class ZoneBuilder {
     private final DomainName origin;
-    private final Map<DomainName, Map<Integer, Gathered>> names = new HashMap<>();
-    private final Map<DomainName, Gathered> hashed = new HashMap<>();
-    private final List<ResourceRecord> kept = new ArrayList<>();
+    private final Map<DomainName, Map<Integer, RecordSetBuilder>> setsByName = new HashMap<>();
+    private final Map<DomainName, RecordSetBuilder> nsec3ByOwner = new HashMap<>();
+    private final List<ResourceRecord> zoneRecords = new ArrayList<>();
     private Optional<ResourceRecord> soa = Optional.empty();
 
     ZoneBuilder(DomainName origin) {
@@ -30,11 +30,11 @@ final class ZoneBuilder {
     /**
  * The records and signatures collected for one {@link RecordSet}.
  */
-    private static final class Gathered {
+    private static final class RecordSetBuilder {
         private final List<ResourceRecord> records = new ArrayList<>(2);
         private final List<ResourceRecord> signatures = new ArrayList<>(0);
 
-        RecordSet toSet(int type) {
+        RecordSet build(int type) {
             Set<DomainName> targets = new LinkedHashSet<>();
             records.forEach(record -> record.target().ifPresent(targets::add));
             return new RecordSet(type, records, signatures, List.copyOf(targets));
@@ -42,22 +42,22 @@ final class ZoneBuilder {
     }
 
     Zone build(List<ResourceRecord> records) throws ZoneException {
-        names.put(origin, new HashMap<>());
+        setsByName.put(origin, new HashMap<>());
         for (ResourceRecord record : records) {
             add(record);
         }
         if (soa.isEmpty()) {
             throw new ZoneException("no SOA record for " + origin);
         }
-        Map<DomainName, ZoneNode> nodes = new HashMap<>(names.size() * 2);
-        names.forEach((name, sets) -> nodes.put(name, node(name, sets)));
+        Map<DomainName, ZoneNode> nodes = new HashMap<>(setsByName.size() * 2);
+        setsByName.forEach((name, sets) -> nodes.put(name, buildNode(name, sets)));
         link(nodes);
         ZoneNode apex = nodes.get(origin);
-        RecordSet soaSet = apex == null ? null : apex.set(RecordType.SOA);
+        RecordSet soaSet = apex == null ? null : apex.recordSet(RecordType.SOA);
         if (apex == null || soaSet == null) {
             throw new ZoneException("no SOA record for " + origin);
         }
-        return new Zone(origin, kept, nodes, apex, soaSet, proofs(nodes, apex), ZoneHistory.NONE);
+        return new Zone(origin, zoneRecords, nodes, apex, soaSet, buildProofs(nodes, apex), ZoneHistory.NONE);
     }
 
     private void add(ResourceRecord record) {
@@ -65,60 +65,60 @@ final class ZoneBuilder {
         if (type == RecordType.SOA) {
             if (soa.isEmpty()) {
                 soa = Optional.of(record);
-                kept.add(record);
+                zoneRecords.add(record);
                 // Like CoreDNS 1.14.7, accept the first SOA even if its owner is not the origin.
-                gathered(origin, type).records.add(record);
+                builderFor(origin, type).records.add(record);
             }
             return;
         }
         if (!record.owner().isWithin(origin)) {
             return;
         }
-        kept.add(record);
+        zoneRecords.add(record);
         if (type == RecordType.RRSIG) {
             byte[] data = record.dataCopy();
-            int covered = (data[0] & 0xff) << 8 | (data[1] & 0xff);
-            Gathered set =
-                    covered == RecordType.NSEC3
-                            ? hashed(record.owner())
-                            : gathered(record.owner(), covered);
+            int coveredType = (data[0] & 0xff) << 8 | (data[1] & 0xff);
+            RecordSetBuilder set =
+                    coveredType == RecordType.NSEC3
+                            ? nsec3BuilderFor(record.owner())
+                            : builderFor(record.owner(), coveredType);
             set.signatures.add(record);
         } else if (type == RecordType.NSEC3) {
-            hashed(record.owner()).records.add(record);
+            nsec3BuilderFor(record.owner()).records.add(record);
         } else {
-            gathered(record.owner(), type).records.add(record);
+            builderFor(record.owner(), type).records.add(record);
         }
     }
 
     /**
  * Returns the builder for an NSEC3 owner. These names are stored separately because they cannot be queried (RFC 5155 §7.2.8).
  */
-    private Gathered hashed(DomainName owner) {
-        return hashed.computeIfAbsent(owner, missing -> new Gathered());
+    private RecordSetBuilder nsec3BuilderFor(DomainName owner) {
+        return nsec3ByOwner.computeIfAbsent(owner, missing -> new RecordSetBuilder());
     }
 
 /**
  * Returns the builder for an RRset, and adds missing ancestors as empty non-terminals.
  */
-    private Gathered gathered(DomainName name, int type) {
+    private RecordSetBuilder builderFor(DomainName name, int type) {
         for (DomainName parent = name;
-                !parent.equals(origin) && !names.containsKey(parent);
+                !parent.equals(origin) && !setsByName.containsKey(parent);
                 parent = parent.parent()) {
-            names.put(parent, new HashMap<>());
+            setsByName.put(parent, new HashMap<>());
         }
-        return names.computeIfAbsent(name, missing -> new HashMap<>())
-                .computeIfAbsent(type, missing -> new Gathered());
+        return setsByName.computeIfAbsent(name, missing -> new HashMap<>())
+                .computeIfAbsent(type, missing -> new RecordSetBuilder());
     }
 
     /**
  * Builds a node, omitting signatures that cover no records.
  */
-    private static ZoneNode node(DomainName name, Map<Integer, Gathered> sets) {
+    private static ZoneNode buildNode(DomainName name, Map<Integer, RecordSetBuilder> sets) {
         return new ZoneNode(
                 name,
                 sets.entrySet().stream()
                         .filter(entry -> !entry.getValue().records.isEmpty())
-                        .map(entry -> entry.getValue().toSet(entry.getKey()))
+                        .map(entry -> entry.getValue().build(entry.getKey()))
                         .toList());
     }
 
@@ -126,9 +126,9 @@ final class ZoneBuilder {
  * Links parents before children, so that each node can inherit its zone cut.
  */
     private void link(Map<DomainName, ZoneNode> nodes) {
-        List<ZoneNode> fromTheTop = new ArrayList<>(nodes.values());
-        fromTheTop.sort(Comparator.comparingInt(node -> node.name().labelCount()));
-        for (ZoneNode node : fromTheTop) {
+        List<ZoneNode> topDown = new ArrayList<>(nodes.values());
+        topDown.sort(Comparator.comparingInt(node -> node.name().labelCount()));
+        for (ZoneNode node : topDown) {
             if (node.name().equals(origin)) {
                 node.linkAsApex();
                 continue;
@@ -141,16 +141,16 @@ final class ZoneBuilder {
         }
     }
 
-    private Proofs proofs(Map<DomainName, ZoneNode> nodes, ZoneNode apex) throws ZoneException {
-        List<RecordSet> hashes =
-                hashed.values().stream()
+    private DenialProofs buildProofs(Map<DomainName, ZoneNode> nodes, ZoneNode apex) throws ZoneException {
+        List<RecordSet> nsec3Sets =
+                nsec3ByOwner.values().stream()
                         .filter(set -> !set.records.isEmpty())
-                        .map(set -> set.toSet(RecordType.NSEC3))
+                        .map(set -> set.build(RecordType.NSEC3))
                         .toList();
-        if (hashes.isEmpty()) {
+        if (nsec3Sets.isEmpty()) {
             return new NsecProofs(nodes);
         }
-        RecordSet parameters = apex.set(RecordType.NSEC3PARAM);
-        return HashedProofs.of(hashes, parameters == null ? List.of() : parameters.records());
+        RecordSet parameters = apex.recordSet(RecordType.NSEC3PARAM);
+        return Nsec3Proofs.of(nsec3Sets, parameters == null ? List.of() : parameters.records());
     }
 }

@@ -8,14 +8,14 @@ import java.util.Set;
 
 /**
  * The difference between two versions of a zone, as in an IXFR (RFC 1995 §4).
- * @param before the SOA of the older version
- * @param after the SOA of the newer version
+ * @param oldSoa the SOA of the older version
+ * @param newSoa the SOA of the newer version
  * @param removed the deleted records, without the SOA
  * @param added the new records, without the SOA
  */
 public record ZoneChange(
-        ResourceRecord before,
-        ResourceRecord after,
+        ResourceRecord oldSoa,
+        ResourceRecord newSoa,
         List<ResourceRecord> removed,
         List<ResourceRecord> added) {
     public ZoneChange {
@@ -24,12 +24,12 @@ public record ZoneChange(
     }
 
     static ZoneChange between(Zone older, Zone newer) {
-        Set<ResourceRecord> old = new LinkedHashSet<>(older.withoutSoa());
-        Set<ResourceRecord> now = new LinkedHashSet<>(newer.withoutSoa());
-        return new ZoneChange(older.soa(), newer.soa(), without(old, now), without(now, old));
+        Set<ResourceRecord> oldRecords = new LinkedHashSet<>(older.withoutSoa());
+        Set<ResourceRecord> newRecords = new LinkedHashSet<>(newer.withoutSoa());
+        return new ZoneChange(older.soa(), newer.soa(), difference(oldRecords, newRecords), difference(newRecords, oldRecords));
     }
 
-    private static List<ResourceRecord> without(
+    private static List<ResourceRecord> difference(
             Set<ResourceRecord> records, Set<ResourceRecord> others) {
         return records.stream().filter(record -> !others.contains(record)).toList();
     }

@@ -31,8 +31,8 @@ public final class ZoneFile {
  */
     public static Zone read(Path file, DomainName origin) throws IOException {
         try (InputStream text = new BufferedInputStream(Files.newInputStream(file))) {
-            var records = records(new Master(file.toString(), new Name(origin.toWire())));
-            requireClosed(text);
+            var records = readRecords(new Master(file.toString(), new Name(origin.toWire())));
+            requireClosedParentheses(text);
             return Zone.of(origin, records);
         } catch (ZoneException e) {
             throw new ZoneException(file + ": " + e.getMessage());
@@ -58,19 +58,19 @@ public final class ZoneFile {
  */
     public static Zone parse(String text, DomainName origin) throws IOException {
         var input = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-        var records = records(new Master(input, new Name(origin.toWire())));
+        var records = readRecords(new Master(input, new Name(origin.toWire())));
         input.reset();
-        requireClosed(input);
+        requireClosedParentheses(input);
         return Zone.of(origin, records);
     }
 
     /**
  * Rejects unclosed parentheses, which dnsjava silently closes at the end of the file.
  */
-    private static void requireClosed(InputStream text) throws IOException {
+    private static void requireClosedParentheses(InputStream text) throws IOException {
         int line = 1;
         int depth = 0;
-        int opened = 0;
+        int openingLine = 0;
         boolean isQuoted = false;
         boolean isComment = false;
         for (int next = text.read(); next >= 0; next = text.read()) {
@@ -84,17 +84,17 @@ public final class ZoneFile {
                 isQuoted = !isQuoted;
             } else if (!isComment && !isQuoted) {
                 isComment = next == ';';
-                opened = next == '(' && depth == 0 ? line : opened;
+                openingLine = next == '(' && depth == 0 ? line : openingLine;
                 depth += next == '(' ? 1 : next == ')' ? -1 : 0;
             }
         }
         if (depth > 0) {
             throw new ZoneException(
-                    "line " + opened + ": a parenthesis is opened and never closed");
+                    "line " + openingLine + ": a parenthesis is opened and never closed");
         }
     }
 
-    private static List<ResourceRecord> records(Master master) throws IOException {
+    private static List<ResourceRecord> readRecords(Master master) throws IOException {
         try (master) {
             List<ResourceRecord> records = new ArrayList<>();
             for (Record next = master.nextRecord(); next != null; next = master.nextRecord()) {

@@ -18,20 +18,20 @@ record ZoneHistory(List<ZoneChange> changes) {
 
     /**
  * Returns a copy with a change added, and with the oldest changes dropped to fit the limit.
- * @param most the number of records above which a full transfer is smaller
+ * @param maxRecords the number of records above which a full transfer is smaller
  */
-    ZoneHistory with(ZoneChange change, int most) {
+    ZoneHistory append(ZoneChange change, int maxRecords) {
         int size = change.size();
         int first = changes.size();
-        while (first > 0 && size + changes.get(first - 1).size() <= most) {
+        while (first > 0 && size + changes.get(first - 1).size() <= maxRecords) {
             size += changes.get(--first).size();
         }
-        if (size > most) {
+        if (size > maxRecords) {
             return NONE;
         }
-        List<ZoneChange> kept = new ArrayList<>(changes.subList(first, changes.size()));
-        kept.add(change);
-        return new ZoneHistory(kept);
+        List<ZoneChange> retained = new ArrayList<>(changes.subList(first, changes.size()));
+        retained.add(change);
+        return new ZoneHistory(retained);
     }
 
     /**
@@ -39,24 +39,24 @@ record ZoneHistory(List<ZoneChange> changes) {
  */
     Optional<List<ResourceRecord>> since(long serial) {
         for (int i = 0; i < changes.size(); i++) {
-            if (Zone.Timers.of(changes.get(i).before()).serial() == serial) {
-                return Optional.of(transfer(changes.subList(i, changes.size())));
+            if (Zone.Timers.of(changes.get(i).oldSoa()).serial() == serial) {
+                return Optional.of(ixfrRecords(changes.subList(i, changes.size())));
             }
         }
         return Optional.empty();
     }
 
-    private static List<ResourceRecord> transfer(List<ZoneChange> changes) {
-        ResourceRecord newest = changes.getLast().after();
-        List<ResourceRecord> all = new ArrayList<>();
-        all.add(newest);
+    private static List<ResourceRecord> ixfrRecords(List<ZoneChange> changes) {
+        ResourceRecord latestSoa = changes.getLast().newSoa();
+        List<ResourceRecord> records = new ArrayList<>();
+        records.add(latestSoa);
         for (ZoneChange change : changes) {
-            all.add(change.before());
-            all.addAll(change.removed());
-            all.add(change.after());
-            all.addAll(change.added());
+            records.add(change.oldSoa());
+            records.addAll(change.removed());
+            records.add(change.newSoa());
+            records.addAll(change.added());
         }
-        all.add(newest);
-        return all;
+        records.add(latestSoa);
+        return records;
     }
 }

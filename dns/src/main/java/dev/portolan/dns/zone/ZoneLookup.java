@@ -18,25 +18,25 @@ final class ZoneLookup {
     /**
  * The limit on CNAME and DNAME records to follow. A longer chain counts as a loop.
  */
-    private static final int MOST_ALIASES = 8;
+    private static final int MAX_ALIASES = 8;
 
     private final Zone zone;
     private final int type;
     private final boolean dnssec;
     private final boolean strict;
-    private final Proofs proofs;
+    private final DenialProofs proofs;
     private final List<ResourceRecord> answers = new ArrayList<>(4);
     private final List<ResourceRecord> authority = new ArrayList<>(4);
     private final List<ResourceRecord> additional = new ArrayList<>(4);
-    private boolean isAliased;
+    private boolean followedAlias;
     private int bindingsFollowed;
 
-    ZoneLookup(Zone zone, int type, boolean dnssec, Rules rules) {
+    ZoneLookup(Zone zone, int type, boolean dnssec, AnswerRules rules) {
         this.zone = zone;
         this.type = type;
         this.dnssec = dnssec;
-        this.strict = rules == Rules.RFC;
-        this.proofs = dnssec ? zone.proofs() : Proofs.NONE;
+        this.strict = rules == AnswerRules.RFC;
+        this.proofs = dnssec ? zone.proofs() : DenialProofs.NONE;
     }
 
     /**
@@ -48,16 +48,16 @@ final class ZoneLookup {
         record Alias(DomainName target) implements Step {}
     }
 
-    ZoneAnswer answer(DomainName asked) {
-        DomainName name = asked;
-        for (int i = 0; i <= MOST_ALIASES; i++) {
+    ZoneAnswer answer(DomainName queryName) {
+        DomainName name = queryName;
+        for (int i = 0; i <= MAX_ALIASES; i++) {
             switch (step(name)) {
                 case Step.Done done -> {
                     return done.answer();
                 }
                 case Step.Alias alias -> name = alias.target();
             }
-            isAliased = true;
+            followedAlias = true;
             if (!name.isWithin(zone.origin())) {
                 putNameServers();
                 return answer(ResponseCode.NOERROR, Optional.of(name));
@@ -69,30 +69,30 @@ final class ZoneLookup {
     private Step step(DomainName name) {
         ZoneNode exact = zone.node(name);
         ZoneNode encloser = exact != null ? exact : zone.closestEncloser(name);
-        ZoneNode cut = exact != null ? exact.cut() : encloser.cutBelow();
-        if (cut != null && !cut.isDelegation()) {
-            return substitute(name, cut);
+        ZoneNode zoneCut = exact != null ? exact.zoneCut() : encloser.zoneCutBelow();
+        if (zoneCut != null && !zoneCut.isDelegation()) {
+            return followDname(name, zoneCut);
         }
         // The parent zone is authoritative for a delegation's DS record (RFC 4035 §3.1.4.1).
-        if (cut != null && !(type == RecordType.DS && cut == exact)) {
-            return new Step.Done(referral(cut));
+        if (zoneCut != null && !(type == RecordType.DS && zoneCut == exact)) {
+            return new Step.Done(referral(zoneCut));
         }
         ZoneNode node = exact != null ? exact : encloser.wildcard();
-        boolean hidden = node == zone.apex() && zone.isBare() && node.set(type) == null && !strict;
-        if (node == null || hidden) {
+        boolean treatAsMissing = node == zone.apex() && zone.hasOnlySoaAndNs() && node.recordSet(type) == null && !strict;
+        if (node == null || treatAsMissing) {
             return new Step.Done(nameError(name, encloser));
         }
-        RecordSet set = wanted(node);
+        RecordSet set = matchingSet(node);
         if (set != null) {
-            return new Step.Done(found(name, encloser, node, set));
+            return new Step.Done(positiveAnswer(name, encloser, node, set));
         }
-        RecordSet alias = node.set(RecordType.CNAME);
+        RecordSet alias = node.recordSet(RecordType.CNAME);
         if (alias == null) {
             return new Step.Done(noData(name, encloser, node));
         }
         putAnswer(name, exact == null, alias);
         if (exact == null) {
-            putProof(proofs.wildcard(name, encloser));
+            putProof(proofs.wildcardAnswer(name, encloser));
         }
         return new Step.Alias(alias.targets().getFirst());
     }
@@ -100,18 +100,18 @@ final class ZoneLookup {
     /**
  * Returns the RRset of the query type. In strict mode, an ANY query gets a single RRset (RFC 8482 §4.1).
  */
-    private @Nullable RecordSet wanted(ZoneNode node) {
-        return strict && type == RecordType.ANY ? node.first() : node.set(type);
+    private @Nullable RecordSet matchingSet(ZoneNode node) {
+        return strict && type == RecordType.ANY ? node.anyRecordSet() : node.recordSet(type);
     }
 
-    private ZoneAnswer found(DomainName name, ZoneNode encloser, ZoneNode node, RecordSet set) {
+    private ZoneAnswer positiveAnswer(DomainName name, ZoneNode encloser, ZoneNode node, RecordSet set) {
         boolean isWildcard = node != encloser;
         putAnswer(name, isWildcard, set);
         if (node != zone.apex() || type != RecordType.NS) {
             putNameServers();
         }
         if (isWildcard) {
-            putProof(proofs.wildcard(name, encloser));
+            putProof(proofs.wildcardAnswer(name, encloser));
         }
         putAddresses(set);
         return answer(ResponseCode.NOERROR, Optional.empty());
@@ -120,17 +120,17 @@ final class ZoneLookup {
     /**
  * Adds the DNAME and a synthesized CNAME. Only the DNAME is signed (RFC 6672 §5.3.1).
  */
-    private Step substitute(DomainName name, ZoneNode owner) {
-        RecordSet rule = owner.set(RecordType.DNAME);
+    private Step followDname(DomainName name, ZoneNode owner) {
+        RecordSet dname = owner.recordSet(RecordType.DNAME);
         Optional<DomainName> target =
-                rule == null
+                dname == null
                         ? Optional.empty()
-                        : Substitution.apply(name, owner.name(), rule.targets().getFirst());
-        if (rule == null || target.isEmpty()) {
+                        : DnameSubstitution.apply(name, owner.name(), dname.targets().getFirst());
+        if (dname == null || target.isEmpty()) {
             return new Step.Done(failure(ResponseCode.YXDOMAIN));
         }
-        put(answers, rule);
-        long ttl = rule.records().getFirst().ttl();
+        put(answers, dname);
+        long ttl = dname.records().getFirst().ttl();
         answers.add(ResourceRecord.name(name, RecordType.CNAME, ttl, target.get()));
         if (type == RecordType.CNAME) {
             putNameServers();
@@ -139,23 +139,23 @@ final class ZoneLookup {
         return new Step.Alias(target.get());
     }
 
-    private ZoneAnswer referral(ZoneNode cut) {
-        RecordSet servers = cut.set(RecordType.NS);
-        if (servers != null) {
-            authority.addAll(servers.records());
-            putAddresses(servers);
+    private ZoneAnswer referral(ZoneNode zoneCut) {
+        RecordSet nameServers = zoneCut.recordSet(RecordType.NS);
+        if (nameServers != null) {
+            authority.addAll(nameServers.records());
+            putAddresses(nameServers);
         }
         if (dnssec) {
-            RecordSet keys = cut.set(RecordType.DS);
-            put(authority, keys);
+            RecordSet dsRecords = zoneCut.recordSet(RecordType.DS);
+            put(authority, dsRecords);
             // CoreDNS omits the proof that no DS exists, so validators must query for it.
-            if (keys == null && strict) {
-                putProof(proofs.noType(cut));
+            if (dsRecords == null && strict) {
+                putProof(proofs.noData(zoneCut));
             }
         }
         return new ZoneAnswer(
                 ResponseCode.NOERROR,
-                isAliased,
+                followedAlias,
                 answers,
                 authority,
                 additional,
@@ -168,16 +168,16 @@ final class ZoneLookup {
  * @param encloser the same as {@code node}, unless a wildcard matched
  */
     private ZoneAnswer noData(DomainName name, ZoneNode encloser, ZoneNode node) {
-        if (isAliased && type != RecordType.NS && !strict) {
+        if (followedAlias && type != RecordType.NS && !strict) {
             putNameServers();
         } else {
             put(authority, zone.negativeSoa());
         }
-        if (!isAliased || strict) {
+        if (!followedAlias || strict) {
             putProof(
                     node == encloser
-                            ? proofs.noType(node)
-                            : proofs.noTypeAtWildcard(name, encloser, node));
+                            ? proofs.noData(node)
+                            : proofs.wildcardNoData(name, encloser, node));
         }
         return new ZoneAnswer(
                 ResponseCode.NOERROR,
@@ -186,13 +186,13 @@ final class ZoneLookup {
                 authority,
                 additional,
                 Optional.empty(),
-                node.isEmpty() && !isAliased);
+                node.isEmpty() && !followedAlias);
     }
 
     private ZoneAnswer nameError(DomainName name, ZoneNode encloser) {
         put(authority, zone.negativeSoa());
-        if (!isAliased || strict) {
-            putProof(proofs.noName(name, encloser));
+        if (!followedAlias || strict) {
+            putProof(proofs.nameError(name, encloser));
         }
         return new ZoneAnswer(
                 ResponseCode.NXDOMAIN,
@@ -201,11 +201,11 @@ final class ZoneLookup {
                 authority,
                 additional,
                 Optional.empty(),
-                !isAliased);
+                !followedAlias);
     }
 
-    private ZoneAnswer answer(int code, Optional<DomainName> leadsTo) {
-        return new ZoneAnswer(code, true, answers, authority, additional, leadsTo, false);
+    private ZoneAnswer answer(int code, Optional<DomainName> externalTarget) {
+        return new ZoneAnswer(code, true, answers, authority, additional, externalTarget, false);
     }
 
     private static ZoneAnswer failure(int code) {
@@ -217,9 +217,9 @@ final class ZoneLookup {
  * Adds an RRset to the answer section. Records for the query name take its letter case; alias targets keep the case of the zone.
  */
     private void putAnswer(DomainName name, boolean isWildcard, RecordSet set) {
-        boolean renamed =
-                isWildcard || (!isAliased && set.records().getFirst().owner().equals(name));
-        if (!renamed) {
+        boolean useQueryName =
+                isWildcard || (!followedAlias && set.records().getFirst().owner().equals(name));
+        if (!useQueryName) {
             put(answers, set);
             return;
         }
@@ -234,16 +234,16 @@ final class ZoneLookup {
     }
 
     private void putNameServers() {
-        put(authority, zone.apex().set(RecordType.NS));
+        put(authority, zone.apex().recordSet(RecordType.NS));
     }
 
     /**
  * Adds the in-zone addresses of NS, MX, SRV, SVCB and HTTPS targets to the additional section.
  */
     private void putAddresses(RecordSet set) {
-        boolean isBinding = set.type() == RecordType.SVCB || set.type() == RecordType.HTTPS;
-        if (isBinding && strict) {
-            putBindings(set);
+        boolean isServiceBinding = set.type() == RecordType.SVCB || set.type() == RecordType.HTTPS;
+        if (isServiceBinding && strict) {
+            putServiceBindings(set);
             return;
         }
         switch (set.type()) {
@@ -255,8 +255,8 @@ final class ZoneLookup {
                 for (DomainName target : set.targets()) {
                     ZoneNode node = zone.node(target);
                     if (node != null) {
-                        put(additional, node.set(RecordType.A));
-                        put(additional, node.set(RecordType.AAAA));
+                        put(additional, node.recordSet(RecordType.A));
+                        put(additional, node.recordSet(RecordType.AAAA));
                     }
                 }
             }
@@ -268,22 +268,22 @@ final class ZoneLookup {
  * Adds the addresses and further SVCB or HTTPS records of each target to the additional section (RFC 9460 §4.1). The target {@code .} means the owner name (§2.5.2).
  */
     @SuppressWarnings("ReferenceEquality") // Each RRset of a node is a single instance.
-    private void putBindings(RecordSet set) {
+    private void putServiceBindings(RecordSet set) {
         for (DomainName target : set.targets()) {
             ZoneNode node = zone.node(target.isRoot() ? set.records().getFirst().owner() : target);
             if (node == null) {
                 continue;
             }
-            put(additional, node.set(RecordType.A));
-            put(additional, node.set(RecordType.AAAA));
-            RecordSet next = node.set(set.type());
+            put(additional, node.recordSet(RecordType.A));
+            put(additional, node.recordSet(RecordType.AAAA));
+            RecordSet next = node.recordSet(set.type());
             if (next != null
-                    && bindingsFollowed < MOST_ALIASES
+                    && bindingsFollowed < MAX_ALIASES
                     && !next.equals(set)
                     && !additional.contains(next.records().getFirst())) {
                 put(additional, next);
                 bindingsFollowed++;
-                putBindings(next);
+                putServiceBindings(next);
             }
         }
     }

@@ -12,22 +12,22 @@ import java.util.List;
  */
 final class ZoneNode {
     private final DomainName name;
-    private final RecordSet[] sets;
-    private @Nullable ZoneNode cut;
-    private @Nullable ZoneNode cutBelow;
+    private final RecordSet[] recordSets;
+    private @Nullable ZoneNode zoneCut;
+    private @Nullable ZoneNode zoneCutBelow;
     private @Nullable ZoneNode wildcard;
 
-    ZoneNode(DomainName name, List<RecordSet> sets) {
+    ZoneNode(DomainName name, List<RecordSet> recordSets) {
         this.name = name;
-        this.sets = sets.toArray(RecordSet[]::new);
+        this.recordSets = recordSets.toArray(RecordSet[]::new);
     }
 
     /**
  * Links this node to its parent, which must already be linked.
  */
     void link(ZoneNode parent, boolean isWildcard) {
-        cut = parent.cutBelow != null ? parent.cutBelow : isDelegation() ? this : null;
-        cutBelow = cut != null ? cut : set(RecordType.DNAME) != null ? this : null;
+        zoneCut = parent.zoneCutBelow != null ? parent.zoneCutBelow : isDelegation() ? this : null;
+        zoneCutBelow = zoneCut != null ? zoneCut : recordSet(RecordType.DNAME) != null ? this : null;
         if (isWildcard) {
             parent.wildcard = this;
         }
@@ -37,7 +37,7 @@ final class ZoneNode {
  * Links this node as the zone apex, whose NS records are not a delegation.
  */
     void linkAsApex() {
-        cutBelow = set(RecordType.DNAME) != null ? this : null;
+        zoneCutBelow = recordSet(RecordType.DNAME) != null ? this : null;
     }
 
     DomainName name() {
@@ -45,21 +45,21 @@ final class ZoneNode {
     }
 
     boolean isEmpty() {
-        return sets.length == 0;
+        return recordSets.length == 0;
     }
 
     /**
  * Returns an arbitrary RRset, or null if there is none.
  */
-    @Nullable RecordSet first() {
-        return sets.length == 0 ? null : sets[0];
+    @Nullable RecordSet anyRecordSet() {
+        return recordSets.length == 0 ? null : recordSets[0];
     }
 
     /**
  * Returns the RRset of a type, or null. A name has few types, so a linear search is faster than a map.
  */
-    @Nullable RecordSet set(int type) {
-        for (RecordSet set : sets) {
+    @Nullable RecordSet recordSet(int type) {
+        for (RecordSet set : recordSets) {
             if (set.type() == type) {
                 return set;
             }
@@ -68,21 +68,21 @@ final class ZoneNode {
     }
 
     boolean isDelegation() {
-        return set(RecordType.NS) != null;
+        return recordSet(RecordType.NS) != null;
     }
 
     /**
  * Returns the topmost node that redirects this name: a delegation at or above it, or a DNAME above it. Returns null if there is none.
  */
-    @Nullable ZoneNode cut() {
-        return cut;
+    @Nullable ZoneNode zoneCut() {
+        return zoneCut;
     }
 
     /**
- * Like {@link #cut()}, but for the names below this node.
+ * Like {@link #zoneCut()}, but for the names below this node.
  */
-    @Nullable ZoneNode cutBelow() {
-        return cutBelow;
+    @Nullable ZoneNode zoneCutBelow() {
+        return zoneCutBelow;
     }
 
     /**

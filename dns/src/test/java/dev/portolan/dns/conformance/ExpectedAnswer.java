@@ -37,14 +37,14 @@ public record ExpectedAnswer(
         boolean anyWeight) {
     private static final String ANY_TTL = "303";
 
-    public static ExpectedAnswer of(JsonNode given) {
+    public static ExpectedAnswer of(JsonNode testCase) {
         return new ExpectedAnswer(
-                given.path("rcode").asText(),
-                given.path("answer"),
-                given.path("ns"),
-                given.path("extra"),
-                given.path("ttl_free").asBoolean(),
-                given.path("priority_weight_free").asBoolean());
+                testCase.path("rcode").asText(),
+                testCase.path("answer"),
+                testCase.path("ns"),
+                testCase.path("extra"),
+                testCase.path("ttl_free").asBoolean(),
+                testCase.path("priority_weight_free").asBoolean());
     }
 
     /**
@@ -53,7 +53,7 @@ public record ExpectedAnswer(
     public void check(Query query, Reply reply) {
         try {
             ReplyEncoder encoder = new ReplyEncoder();
-            int length = encoder.encode(query, reply, ReplyEncoder.MAX_MESSAGE);
+            int length = encoder.encode(query, reply, ReplyEncoder.MAX_MESSAGE_BYTES);
             Message message = new Message(Arrays.copyOf(encoder.buffer(), length));
             assertThat(Rcode.string(message.getRcode())).isEqualTo(rcode);
             check("answer", message, Section.ANSWER, answer);
@@ -64,7 +64,7 @@ public record ExpectedAnswer(
         }
     }
 
-    private void check(String section, Message message, int number, JsonNode lines)
+    private void check(String section, Message message, int sectionIndex, JsonNode lines)
             throws IOException {
         if (lines.isMissingNode()) {
             return;
@@ -75,15 +75,15 @@ public record ExpectedAnswer(
             ignoresTtl |= line.asText().contains(" " + ANY_TTL + " ");
         }
         for (JsonNode line : lines) {
-            expected.add(text(parse(line.asText()), ignoresTtl));
+            expected.add(normalize(parse(line.asText()), ignoresTtl));
         }
-        List<String> found = new ArrayList<>();
-        for (Record record : message.getSection(number)) {
+        List<String> actual = new ArrayList<>();
+        for (Record record : message.getSection(sectionIndex)) {
             if (record.getType() != Type.OPT) {
-                found.add(text(record, ignoresTtl));
+                actual.add(normalize(record, ignoresTtl));
             }
         }
-        assertThat(found).as(section).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(actual).as(section).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     /**
@@ -91,21 +91,21 @@ public record ExpectedAnswer(
  */
     public static Record parse(String line) throws IOException {
         String[] words = line.split("\\s+");
-        int at = 1;
+        int index = 1;
         long ttl = 0;
-        if (words[at].matches("\\d+")) {
-            ttl = Long.parseLong(words[at++]);
+        if (words[index].matches("\\d+")) {
+            ttl = Long.parseLong(words[index++]);
         }
-        if (words[at].equals("IN")) {
-            at++;
+        if (words[index].equals("IN")) {
+            index++;
         }
-        int type = Type.value(words[at]);
-        String data = String.join(" ", Arrays.copyOfRange(words, at + 1, words.length));
+        int type = Type.value(words[index]);
+        String data = String.join(" ", Arrays.copyOfRange(words, index + 1, words.length));
         return Record.fromString(
                 Name.fromString(words[0], Name.root), type, DClass.IN, ttl, data, Name.root);
     }
 
-    private String text(Record record, boolean ignoresTtl) {
+    private String normalize(Record record, boolean ignoresTtl) {
         String data =
                 record instanceof SOARecord soa
                         ? "%s %s %d %d %d %d"

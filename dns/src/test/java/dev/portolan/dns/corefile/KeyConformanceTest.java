@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.wire.DomainName;
 
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Checks that server block keys, zones, networks and upstream addresses are parsed as in CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class KeyConformanceTest {
     private static final Set<String> KINDS =
             Set.of(
@@ -33,11 +33,11 @@ class KeyConformanceTest {
                     "host-port-or-file",
                     "transport",
                     "address-split");
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("corefile-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("corefile-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "corefile-cases.json", node -> KINDS.contains(node.path("kind").asText()))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
@@ -46,12 +46,12 @@ class KeyConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void readsWhatCoreDnsReads(Case given) {
-        JsonNode json = given.json();
+    void parsesLikeCoreDns(Case testCase) {
+        JsonNode json = testCase.json();
         JsonNode expected = json.path("expected");
         String input = json.path("input").asText();
         if (json.path("should_err").asBoolean()) {
-            assertThatThrownBy(() -> read(json)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> parse(json)).isInstanceOf(IllegalArgumentException.class);
         } else {
             switch (json.path("kind").asText()) {
                 case "serverblock-keys" -> {
@@ -87,10 +87,10 @@ class KeyConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("corefile-keys", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("corefile-keys", PASSED.get(), EXCLUDED.size());
     }
 
-    private static Object read(JsonNode json) {
+    private static Object parse(JsonNode json) {
         String input = json.path("input").asText();
         return switch (json.path("kind").asText()) {
             case "host-port-or-file", "address-split" -> UpstreamAddresses.parse(input, 53);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * Compares tokens, line numbers and error messages with the recorded output of CoreDNS's parser.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ParserConformanceTest {
     /**
  * The kinds of cases that were recorded without a list of valid directives.
@@ -42,35 +42,35 @@ class ParserConformanceTest {
 
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @BeforeAll
     static void writeImportedFiles() throws IOException {
-        JsonNode files = Cases.read("dns-fixtures.json").at("/fixtures/caddy.testdata/data");
-        Files.createDirectories(folder.resolve("testdata"));
+        JsonNode files = ConformanceCases.read("dns-fixtures.json").at("/fixtures/caddy.testdata/data");
+        Files.createDirectories(directory.resolve("testdata"));
         for (Map.Entry<String, JsonNode> file : files.properties()) {
             Files.writeString(
-                    folder.resolve("testdata").resolve(file.getKey()), file.getValue().asText());
+                    directory.resolve("testdata").resolve(file.getKey()), file.getValue().asText());
         }
     }
 
     static Stream<Case> cases() {
-        return Cases.select("corefile-cases.json", node -> node.has("parse")).stream()
+        return ConformanceCases.select("corefile-cases.json", node -> node.has("parse")).stream()
                 .map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void readsWhatCoreDnsReads(Case given) {
-        String expected = given.expected();
+    void parsesLikeCoreDns(Case testCase) {
+        String expected = testCase.expected();
 
-        assertThat(given.actual(folder.resolve("Corefile").toString())).isEqualTo(expected);
+        assertThat(testCase.actual(directory.resolve("Corefile").toString())).isEqualTo(expected);
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("corefile-parse", PASSED.get(), 0);
+        ConformanceCases.report("corefile-parse", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {
@@ -87,14 +87,14 @@ class ParserConformanceTest {
                 block.path("directives")
                         .properties()
                         .forEach(entry -> {
-                            List<String> words = new ArrayList<>();
+                            List<String> tokens = new ArrayList<>();
                             entry.getValue()
-                                    .forEach(word ->
-                                            words.add(
-                                                    word.get(0).asInt()
+                                    .forEach(token ->
+                                            tokens.add(
+                                                    token.get(0).asInt()
                                                             + ":"
-                                                            + word.get(1).asText()));
-                            directives.put(entry.getKey(), words);
+                                                            + token.get(1).asText()));
+                            directives.put(entry.getKey(), tokens);
                         });
                 lines.add(keys + " " + new java.util.TreeMap<>(directives));
             }
@@ -110,24 +110,24 @@ class ParserConformanceTest {
             json.path("env")
                     .properties()
                     .forEach(entry -> environment.put(entry.getKey(), entry.getValue().asText()));
-            boolean any = ANY_DIRECTIVE.contains(json.path("kind").asText());
+            boolean allowsAnyDirective = ANY_DIRECTIVE.contains(json.path("kind").asText());
             try {
                 List<String> lines = new ArrayList<>();
                 for (ServerBlock block :
                         Corefile.parse(
                                 file,
                                 input,
-                                name -> any || Directives.NAMES.contains(name),
+                                name -> allowsAnyDirective || KnownDirectives.NAMES.contains(name),
                                 environment)) {
                     Map<String, List<String>> directives = new java.util.TreeMap<>();
                     block.directives()
-                            .forEach((name, words) ->
+                            .forEach((name, tokens) ->
                                     directives.put(
                                             name,
-                                            words.stream()
-                                                    .map(word -> word.line() + ":" + word.text())
+                                            tokens.stream()
+                                                    .map(token -> token.line() + ":" + token.text())
                                                     .toList()));
-                    lines.add(block.keys().stream().map(Token::text).toList() + " " + directives);
+                    lines.add(block.keys().stream().map(CorefileToken::text).toList() + " " + directives);
                 }
                 return String.join("\n", lines);
             } catch (CorefileException e) {

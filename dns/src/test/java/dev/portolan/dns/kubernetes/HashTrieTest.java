@@ -23,7 +23,7 @@ class HashTrieTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void doesWhatAMapDoes(long seed) {
+    void behavesLikeHashMap(long seed) {
         var random = new SplittableRandom(seed);
         Map<Key, Integer> expected = new HashMap<>();
         HashTrie<Key, Integer> trie = HashTrie.empty();
@@ -44,15 +44,15 @@ class HashTrieTest {
     }
 
     @Test
-    void aChangedCopyLeavesTheOldOneAsItWas() {
-        HashTrie<String, Integer> one = HashTrie.<String, Integer>empty().with("a", 1);
+    void updateLeavesOriginalUnchanged() {
+        HashTrie<String, Integer> original = HashTrie.<String, Integer>empty().with("a", 1);
 
-        HashTrie<String, Integer> two = one.with("a", 2).with("b", 3);
+        HashTrie<String, Integer> updated = original.with("a", 2).with("b", 3);
 
-        assertThat(one.get("a")).isEqualTo(1);
-        assertThat(one.get("b")).isNull();
-        assertThat(two.get("a")).isEqualTo(2);
-        assertThat(two.without("a").get("a")).isNull();
-        assertThat(two.get("b")).isEqualTo(3);
+        assertThat(original.get("a")).isEqualTo(1);
+        assertThat(original.get("b")).isNull();
+        assertThat(updated.get("a")).isEqualTo(2);
+        assertThat(updated.without("a").get("a")).isNull();
+        assertThat(updated.get("b")).isEqualTo(3);
     }
 }

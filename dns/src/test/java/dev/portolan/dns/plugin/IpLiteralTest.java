@@ -18,14 +18,14 @@ class IpLiteralTest {
         "fe80:1::, fe80:1::",
         "::ffff:10.0.0.2, 10.0.0.2",
     })
-    void isWrittenAsShortAsCanBe(String text, String shortest) {
-        assertThat(IpLiteral.parse(text).map(IpLiteral::text)).contains(shortest);
+    void formatsInShortestForm(String text, String shortest) {
+        assertThat(IpLiteral.parse(text).map(IpLiteral::format)).contains(shortest);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"192.0.2", "192.0.2.256", "192.0.02.1", "2130706433", "1::2::3", "", "a"})
-    void whatGoDoesNotTakeIsNone(String text) {
+    void rejectsAddressesThatGoRejects(String text) {
         assertThat(IpLiteral.parse(text)).isEmpty();
     }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.conformance.GoMessage;
-import dev.portolan.dns.fixture.OnePlugin;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.conformance.CoreDnsTestMessage;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
@@ -39,18 +39,18 @@ import java.util.stream.Stream;
 /**
  * Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class PluginConformanceTest {
     private static final Set<String> KINDS =
             Set.of("acl", "any", "dns64", "local", "loadbalance", "metrics", "truncate", "whoami");
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("plugins-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("plugins-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
-    private static final Reply NOTHING = Reply.bare(0, 0, "next", "");
+    private static final Reply EMPTY_REPLY = Reply.empty(0, 0, "next", "");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "dns-cases.json",
                         node ->
                                 KINDS.contains(node.path("kind").asText())
@@ -62,45 +62,45 @@ class PluginConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void doesWhatTheTableSays(Case given) throws IOException {
-        JsonNode row = given.json().path("fields");
-        switch (given.json().path("kind").asText()) {
-            case "acl" -> acl(given.json(), row);
-            case "any" -> any(row);
-            case "dns64" -> dns64(row);
-            case "loadbalance" -> loadbalance(row);
-            case "local" -> local(given.json(), row);
-            case "metrics" -> metrics(given.json(), row);
-            case "whoami" -> whoami(row);
-            case "query" -> hosts(given.json());
-            default -> throw new AssertionError("unsupported kind of case: " + given);
+    void matchesCoreDnsTestTable(Case testCase) throws IOException {
+        JsonNode row = testCase.json().path("fields");
+        switch (testCase.json().path("kind").asText()) {
+            case "acl" -> checkAcl(testCase.json(), row);
+            case "any" -> checkAny(row);
+            case "dns64" -> checkDns64(row);
+            case "loadbalance" -> checkLoadbalance(row);
+            case "local" -> checkLocal(testCase.json(), row);
+            case "metrics" -> checkMetrics(testCase.json(), row);
+            case "whoami" -> checkWhoami(row);
+            case "query" -> checkHosts(testCase.json());
+            default -> throw new AssertionError("unsupported kind of case: " + testCase);
         }
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("plugins", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("plugins", PASSED.get(), EXCLUDED.size());
     }
 
-    private static void acl(JsonNode json, JsonNode row) {
+    private static void checkAcl(JsonNode json, JsonNode row) {
         String keys =
                 row.path("zones").isEmpty() ? "." : String.join(" ", texts(row.path("zones")));
-        OnePlugin acl =
-                OnePlugin.of(keys, row.path("config").asText(), RandomGenerator.getDefault());
-        JsonNode asked = row.path("args");
+        PluginUnderTest acl =
+                PluginUnderTest.of(keys, row.path("config").asText(), RandomGenerator.getDefault());
+        JsonNode args = row.path("args");
         Reply reply =
-                acl.ask(
-                        Requests.from(
-                                InetAddress.ofLiteral(asked.path("sourceIP").asText()),
+                acl.query(
+                        DnsTestRequests.from(
+                                InetAddress.ofLiteral(args.path("sourceIP").asText()),
                                 Query.of(
-                                        DomainName.parse(asked.path("domain").asText()),
-                                        GoMessage.type(asked.path("qtype"))),
-                                Request.Whole.NOTHING),
-                        request -> NOTHING);
-        boolean silent = row.path("expectNoResponse").asBoolean();
-        assertThat(reply.delivery() == Reply.Delivery.NOBODY).isEqualTo(silent);
-        if (!silent) {
+                                        DomainName.parse(args.path("domain").asText()),
+                                        CoreDnsTestMessage.type(args.path("qtype"))),
+                                Request.InternalResolver.REFUSE_ALL),
+                        request -> EMPTY_REPLY);
+        boolean expectsNoResponse = row.path("expectNoResponse").asBoolean();
+        assertThat(reply.audience() == Reply.Audience.NONE).isEqualTo(expectsNoResponse);
+        if (!expectsNoResponse) {
             assertThat(org.xbill.DNS.Rcode.string(reply.code()))
                     .isEqualTo(json.path("rcode").asText());
             assertThat(reply.options())
@@ -115,49 +115,49 @@ class PluginConformanceTest {
         }
     }
 
-    private static void any(JsonNode row) {
-        Query query = Query.of(DomainName.parse("example.org."), GoMessage.type(row.path("qtype")));
-        assertThat(OnePlugin.of("any").ask(query, request -> NOTHING)).isSameAs(NOTHING);
+    private static void checkAny(JsonNode row) {
+        Query query = Query.of(DomainName.parse("example.org."), CoreDnsTestMessage.type(row.path("qtype")));
+        assertThat(PluginUnderTest.of("any").query(query, request -> EMPTY_REPLY)).isSameAs(EMPTY_REPLY);
     }
 
     /**
  * Handles three tables: the queries that dns64 intercepts, the responses that it translates, and the translation result.
  */
-    private static void dns64(JsonNode row) {
-        List<Query> asked = new ArrayList<>();
-        Request.Whole whole =
-                (query, arrival, depth) -> {
-                    asked.add(query);
-                    return GoMessage.reply(row.path("aResp"));
+    private static void checkDns64(JsonNode row) {
+        List<Query> lookups = new ArrayList<>();
+        Request.InternalResolver resolver =
+                (query, connectionInfo, depth) -> {
+                    lookups.add(query);
+                    return CoreDnsTestMessage.reply(row.path("aResp"));
                 };
         String options =
                 (row.path("allowIpv4").asBoolean() ? "allow_ipv4\n" : "")
                         + (row.path("translateAll").asBoolean() ? "translate_all\n" : "");
-        OnePlugin dns64 = OnePlugin.of(options.isEmpty() ? "dns64" : "dns64 {\n" + options + "}");
+        PluginUnderTest dns64 = PluginUnderTest.of(options.isEmpty() ? "dns64" : "dns64 {\n" + options + "}");
         InetAddress client = InetAddress.ofLiteral(row.path("remoteIP").asText("::1"));
         if (row.has("want")) {
             Query query =
-                    query("example.com", GoMessage.type(row.path("msg").path("args").path(1)));
-            dns64.ask(Requests.from(client, query, whole), next -> NOTHING);
-            assertThat(!asked.isEmpty()).isEqualTo(row.path("want").asBoolean());
+                    query("example.com", CoreDnsTestMessage.type(row.path("msg").path("args").path(1)));
+            dns64.query(DnsTestRequests.from(client, query, resolver), next -> EMPTY_REPLY);
+            assertThat(!lookups.isEmpty()).isEqualTo(row.path("want").asBoolean());
         } else if (row.has("expected")) {
             Query query = query("example.com", RecordType.AAAA);
-            Reply reply = GoMessage.reply(row.path("resp"));
-            dns64.ask(Requests.from(client, query, whole), next -> reply);
-            assertThat(!asked.isEmpty()).isEqualTo(row.path("expected").asBoolean());
+            Reply reply = CoreDnsTestMessage.reply(row.path("resp"));
+            dns64.query(DnsTestRequests.from(client, query, resolver), next -> reply);
+            assertThat(!lookups.isEmpty()).isEqualTo(row.path("expected").asBoolean());
         } else {
             JsonNode question = row.path("req").path("Question").path(0);
             Query query =
-                    query(question.path("Name").asText(), GoMessage.type(question.path("Qtype")));
-            Reply first = GoMessage.reply(row.path("initResp"));
-            Reply reply = dns64.ask(Requests.from(client, query, whole), next -> first);
-            GoMessage.expected(row.path("resp")).check(query, reply);
+                    query(question.path("Name").asText(), CoreDnsTestMessage.type(question.path("Qtype")));
+            Reply first = CoreDnsTestMessage.reply(row.path("initResp"));
+            Reply reply = dns64.query(DnsTestRequests.from(client, query, resolver), next -> first);
+            CoreDnsTestMessage.expected(row.path("resp")).check(query, reply);
             assertThat(reply.truncated())
                     .isEqualTo(row.path("resp").path("MsgHdr").path("Truncated").asBoolean());
         }
     }
 
-    private void loadbalance(JsonNode row) throws IOException {
+    private void checkLoadbalance(JsonNode row) throws IOException {
         List<String> lines = new ArrayList<>();
         row.path("domains")
                 .properties()
@@ -170,26 +170,26 @@ class PluginConformanceTest {
                                                     + " "
                                                     + item.path("value").path("args").path(0)));
                 });
-        Path file = Files.write(folder.resolve("weights"), lines);
+        Path file = Files.write(directory.resolve("weights"), lines);
         Reply unordered =
-                NOTHING.withSections(
-                        GoMessage.records(row.path("answer")),
+                EMPTY_REPLY.withSections(
+                        CoreDnsTestMessage.records(row.path("answer")),
                         List.of(),
-                        GoMessage.records(row.path("extra")));
+                        CoreDnsTestMessage.records(row.path("extra")));
         for (JsonNode query : row.path("queries")) {
-            var drawn = new Drawn(row.path("sumWeights").asInt(), query.path("randv").asInt());
-            OnePlugin plugin =
-                    OnePlugin.of(".", "loadbalance weighted " + file + " {\nreload 0s\n}", drawn);
-            plugin.parts().tasks().forEach(task -> assertThat(task.get()).isNotNull());
+            var random = new FixedRandom(row.path("sumWeights").asInt(), query.path("randv").asInt());
+            PluginUnderTest plugin =
+                    PluginUnderTest.of(".", "loadbalance weighted " + file + " {\nreload 0s\n}", random);
+            plugin.context().tasks().forEach(task -> assertThat(task.get()).isNotNull());
 
-            Reply reply = plugin.ask(query("endpoint", RecordType.A), request -> unordered);
+            Reply reply = plugin.query(query("endpoint", RecordType.A), request -> unordered);
 
-            check(reply.answers(), row, "Answer", query.path("topIP").asText());
-            check(reply.additional(), row, "Extra", query.path("topIP").asText());
+            assertOrder(reply.answers(), row, "Answer", query.path("topIP").asText());
+            assertOrder(reply.additional(), row, "Extra", query.path("topIP").asText());
         }
     }
 
-    private static void check(
+    private static void assertOrder(
             List<ResourceRecord> records, JsonNode row, String section, String first) {
         int aliases = row.path("cname" + section).asInt();
         int addresses = row.path("address" + section).asInt();
@@ -197,14 +197,14 @@ class PluginConformanceTest {
                 .allMatch(record -> record.type() == RecordType.CNAME);
         assertThat(records.subList(aliases, aliases + addresses))
                 .allMatch(record -> record.type() != RecordType.MX);
-        assertThat(IpLiteral.text(records.get(aliases).dataCopy())).isEqualTo(first);
+        assertThat(IpLiteral.format(records.get(aliases).dataCopy())).isEqualTo(first);
         assertThat(records).hasSize(aliases + addresses + row.path("mx" + section).asInt());
     }
 
     /**
  * A generator that returns a fixed number, and asserts that the bound is the sum of the weights.
  */
-    private record Drawn(int sum, int number) implements RandomGenerator {
+    private record FixedRandom(int sum, int number) implements RandomGenerator {
         @Override
         public long nextLong() {
             throw new AssertionError("expected only calls to nextInt(bound)");
@@ -220,21 +220,21 @@ class PluginConformanceTest {
     /**
  * Compares only the owner names of SOA records, as CoreDNS's test does.
  */
-    private static void local(JsonNode json, JsonNode row) {
+    private static void checkLocal(JsonNode json, JsonNode row) {
         Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
-        Reply reply = OnePlugin.of("local").ask(query, request -> NOTHING);
+        Reply reply = PluginUnderTest.of("local").query(query, request -> EMPTY_REPLY);
 
         assertThat(org.xbill.DNS.Rcode.string(reply.code())).isEqualTo(json.path("rcode").asText());
         assertThat(reply.answers().stream().map(PluginConformanceTest::withoutTtl).toList())
                 .isEqualTo(
                         row.path("answer").isNull()
                                 ? List.of()
-                                : List.of(withoutTtl(GoMessage.record(row.path("answer")))));
+                                : List.of(withoutTtl(CoreDnsTestMessage.record(row.path("answer")))));
         assertThat(reply.authority().stream().map(record -> record.owner().toString()).toList())
                 .isEqualTo(
                         row.path("ns").isNull()
                                 ? List.of()
-                                : List.of(GoMessage.record(row.path("ns")).owner().toString()));
+                                : List.of(CoreDnsTestMessage.record(row.path("ns")).owner().toString()));
     }
 
     private static String withoutTtl(ResourceRecord record) {
@@ -244,13 +244,13 @@ class PluginConformanceTest {
     /**
  * Replays the earlier rows too, because CoreDNS's test sends all rows to one server.
  */
-    private static void metrics(JsonNode json, JsonNode row) {
-        OnePlugin prometheus = OnePlugin.of("prometheus");
-        Request request = Requests.of(query(row.path("qname").asText(), RecordType.A));
-        int before =
+    private static void checkMetrics(JsonNode json, JsonNode row) {
+        PluginUnderTest prometheus = PluginUnderTest.of("prometheus");
+        Request request = DnsTestRequests.of(query(row.path("qname").asText(), RecordType.A));
+        int rowIndex =
                 Integer.parseInt(json.path("source").asText().replaceFirst(".*#(\\d+)@.*", "$1"));
-        for (int i = 0; i <= before; i++) {
-            prometheus.plugin().observe(new Exchange(request, NOTHING, 30, 60, 1000));
+        for (int i = 0; i <= rowIndex; i++) {
+            prometheus.plugin().observe(new DnsExchange(request, EMPTY_REPLY, 30, 60, 1000));
         }
 
         String line = "(?s).*\\n" + row.path("metric").asText() + "\\{[^\\n]*} ";
@@ -258,24 +258,24 @@ class PluginConformanceTest {
                 .matches(line + row.path("expectedValue").asText() + "(\\.0)?\\n.*");
     }
 
-    private static void whoami(JsonNode row) {
-        Query query = query(row.path("qname").asText(), GoMessage.type(row.path("qtype")));
-        Reply reply = OnePlugin.of("whoami").ask(query, request -> NOTHING);
+    private static void checkWhoami(JsonNode row) {
+        Query query = query(row.path("qname").asText(), CoreDnsTestMessage.type(row.path("qtype")));
+        Reply reply = PluginUnderTest.of("whoami").query(query, request -> EMPTY_REPLY);
 
-        assertThat(reply.code()).isEqualTo(GoMessage.code(row.path("expectedCode")));
+        assertThat(reply.code()).isEqualTo(CoreDnsTestMessage.code(row.path("expectedCode")));
         assertThat(reply.additional().stream().map(record -> record.owner().toString()).toList())
                 .isEqualTo(texts(row.path("expectedReply")));
     }
 
-    private void hosts(JsonNode json) throws IOException {
+    private void checkHosts(JsonNode json) throws IOException {
         JsonNode fixture =
-                Cases.read("dns-fixtures.json")
+                ConformanceCases.read("dns-fixtures.json")
                         .path("fixtures")
                         .path(json.path("fixture").asText())
                         .path("data");
-        Path file = Files.writeString(folder.resolve("hosts"), fixture.path("hosts_text").asText());
-        OnePlugin hosts =
-                OnePlugin.of(
+        Path file = Files.writeString(directory.resolve("hosts"), fixture.path("hosts_text").asText());
+        PluginUnderTest hosts =
+                PluginUnderTest.of(
                         "hosts "
                                 + file
                                 + " "
@@ -283,10 +283,10 @@ class PluginConformanceTest {
                                 + " {\nreload 0\n"
                                 + (fixture.path("fallthrough").asBoolean() ? "fallthrough\n" : "")
                                 + "}");
-        hosts.parts().tasks().forEach(task -> assertThat(task.get()).isNotNull());
+        hosts.context().tasks().forEach(task -> assertThat(task.get()).isNotNull());
         Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
 
-        ExpectedAnswer.of(json).check(query, hosts.ask(query, request -> NOTHING));
+        ExpectedAnswer.of(json).check(query, hosts.query(query, request -> EMPTY_REPLY));
     }
 
     private static Query query(String name, int type) {

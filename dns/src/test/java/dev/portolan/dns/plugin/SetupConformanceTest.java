@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.Certificates;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,31 +28,31 @@ import java.util.stream.Stream;
 /**
  * Checks that each supported plugin accepts and rejects the same directives as in CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SetupConformanceTest {
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("setup-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("setup-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     /**
  * Creates the files that CoreDNS's tests refer to.
  */
     @BeforeAll
     static void writeFiles() throws Exception {
-        new Certificates(folder).issue("server", "EC");
-        Files.writeString(folder.resolve("empty.conf"), "");
+        new DnsTestCertificates(directory).issue("server", "EC");
+        Files.writeString(directory.resolve("empty.conf"), "");
         Files.writeString(
-                folder.resolve("resolv.conf"),
+                directory.resolve("resolv.conf"),
                 "nameserver 10.10.255.252\nnameserver 10.10.255.253\n");
     }
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "corefile-cases.json",
                         node ->
                                 node.path("kind").asText().equals("plugin-setup")
-                                        && PluginList.find(node.path("plugin").asText())
+                                        && BuiltInDnsPlugins.find(node.path("plugin").asText())
                                                 .isPresent())
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
@@ -61,20 +61,20 @@ class SetupConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void takesAndRefusesWhatCoreDnsDoes(Case given) {
-        Corefile corefile = Corefile.parse(".:0 {\n" + given.text() + "\n}");
+    void acceptsAndRejectsLikeCoreDns(Case testCase) {
+        Corefile corefile = Corefile.parse(".:0 {\n" + testCase.text() + "\n}");
 
-        List<Problem> problems = DnsServer.check(corefile, DnsOptions.DEFAULT);
+        List<CorefileProblem> problems = DnsServer.check(corefile, DnsOptions.DEFAULT);
 
         assertThat(!problems.isEmpty())
-                .as("%s: %s", given.text(), problems)
-                .isEqualTo(given.json().path("should_err").asBoolean());
+                .as("%s: %s", testCase.text(), problems)
+                .isEqualTo(testCase.json().path("should_err").asBoolean());
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("plugin-setup", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("plugin-setup", PASSED.get(), EXCLUDED.size());
     }
 
     record Case(JsonNode json) {
@@ -86,14 +86,14 @@ class SetupConformanceTest {
                     json.path("input")
                             .asText()
                             .replace("erraric", "erratic")
-                            .replace("test_cert.pem", folder + "/server.pem")
-                            .replace("test_key.pem", folder + "/server.key")
-                            .replace("test_ca.pem", folder + "/ca.pem")
-                            .replaceAll(" (empty|resolv)[.]conf", " " + folder + "/$1.conf");
-            boolean bare =
+                            .replace("test_cert.pem", directory + "/server.pem")
+                            .replace("test_key.pem", directory + "/server.key")
+                            .replace("test_ca.pem", directory + "/ca.pem")
+                            .replaceAll(" (empty|resolv)[.]conf", " " + directory + "/$1.conf");
+            boolean isBlockBodyOnly =
                     json.path("plugin").asText().equals("cache")
                             && !input.strip().startsWith("cache");
-            return bare ? "cache {\n" + input + "\n}" : input;
+            return isBlockBodyOnly ? "cache {\n" + input + "\n}" : input;
         }
 
         @Override

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.OnePlugin;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.PluginUnderTest;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,11 +46,11 @@ class SmallPluginSetupTest {
                     timeouts { / idle 25h / }                 | 3 | needs to be between 1 second and 24 hours
                     timeouts { / maxtcpqueries 0 / }          | 3 | maxtcpqueries needs to be -1
                     """)
-    void faultsAreToldWithTheirLine(String directive, int line, String message) {
-        Problem problem =
+    void reportsErrorWithLineNumber(String directive, int line, String message) {
+        CorefileProblem problem =
                 catchThrowableOfType(
                                 CorefileException.class,
-                                () -> OnePlugin.of(directive.replace(" / ", "\n")))
+                                () -> PluginUnderTest.of(directive.replace(" / ", "\n")))
                         .problems()
                         .getFirst();
 

@@ -2,11 +2,11 @@ package dev.portolan.dns.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.OnePlugin;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
@@ -37,7 +37,7 @@ class SmallPluginsTest {
     private static final Query QUERY = Query.of(NAME, RecordType.A);
     private static final ResourceRecord ADDRESS =
             ResourceRecord.address(NAME, 60, new byte[] {10, 0, 0, 1});
-    private static final ResourceRecord SERVER =
+    private static final ResourceRecord NS_RECORD =
             ResourceRecord.name(NAME, RecordType.NS, 60, DomainName.parse("ns.example.org."));
     private static final ResourceRecord SOA = ResourceRecord.soa(NAME, 60, NAME, NAME, 1, 60);
 
@@ -55,12 +55,12 @@ class SmallPluginsTest {
                     query set rd,      false, rd aa
                     query clear rd,    true,  aa
                     """)
-    void headerChangesFlags(String rule, boolean desired, String flags) throws IOException {
-        Query query = QUERY.with(Flags.RECURSION_DESIRED, desired);
+    void headerChangesFlags(String rule, boolean recursionDesired, String flags) throws IOException {
+        Query query = QUERY.withFlag(HeaderFlags.RECURSION_DESIRED, recursionDesired);
         var seen = new AtomicReference<>(query);
         Reply reply =
-                OnePlugin.of("header {\n" + rule + "\n}")
-                        .ask(
+                PluginUnderTest.of("header {\n" + rule + "\n}")
+                        .query(
                                 query,
                                 request -> {
                                     seen.set(request.query());
@@ -73,29 +73,29 @@ class SmallPluginsTest {
         assertThat(header.printFlags().trim().split(" "))
                 .containsExactlyInAnyOrder(("qr " + flags).split(" "));
         assertThat(seen.get().recursionDesired())
-                .isEqualTo(rule.startsWith("query") ? rule.contains("set") : desired);
+                .isEqualTo(rule.startsWith("query") ? rule.contains("set") : recursionDesired);
     }
 
     @Test
-    void minimalLeavesOutWhatWasNotAskedForAndKeepsNegativeAnswersWhole() {
+    void minimalStripsExtraSectionsOnlyFromPositiveAnswers() {
         Reply full =
                 Reply.answer("next", List.of(ADDRESS), List.of())
-                        .withSections(List.of(ADDRESS), List.of(SERVER), List.of(ADDRESS));
-        Reply shortened = OnePlugin.of("minimal").ask(QUERY, request -> full);
-        assertThat(shortened.all()).containsExactly(ADDRESS);
+                        .withSections(List.of(ADDRESS), List.of(NS_RECORD), List.of(ADDRESS));
+        Reply shortened = PluginUnderTest.of("minimal").query(QUERY, request -> full);
+        assertThat(shortened.allRecords()).containsExactly(ADDRESS);
 
         Reply negative = Reply.negative("next", ResponseCode.NXDOMAIN, SOA);
-        assertThat(OnePlugin.of("minimal").ask(QUERY, request -> negative)).isSameAs(negative);
+        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> negative)).isSameAs(negative);
         Reply delegation =
-                Reply.bare(0, 0, "next", "").withSections(List.of(), List.of(SERVER), List.of());
-        assertThat(OnePlugin.of("minimal").ask(QUERY, request -> delegation)).isSameAs(delegation);
+                Reply.empty(0, 0, "next", "").withSections(List.of(), List.of(NS_RECORD), List.of());
+        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> delegation)).isSameAs(delegation);
     }
 
     @Test
     void anyIsAnsweredWithHinfo() {
         Reply reply =
-                OnePlugin.of("any")
-                        .ask(Query.of(NAME, RecordType.ANY), request -> Reply.silence("next"));
+                PluginUnderTest.of("any")
+                        .query(Query.of(NAME, RecordType.ANY), request -> Reply.drop("next"));
 
         assertThat(reply.answers())
                 .extracting(ResourceRecord::toString)
@@ -105,7 +105,7 @@ class SmallPluginsTest {
     }
 
     @Test
-    void whoamiTellsTheAddressAloneWhereTheNameHasNoRoomForMore() {
+    void whoamiOmitsSrvIfNameWouldBeTooLong() {
         Query longest = Query.of(DomainName.parse("x.".repeat(127)), RecordType.A);
 
         assertThat(whoami(longest)).containsExactly(RecordType.A);
@@ -116,20 +116,20 @@ class SmallPluginsTest {
  * Returns the record types in whoami's response.
  */
     private static List<Integer> whoami(Query query) {
-        return OnePlugin.of("whoami").ask(query, request -> Reply.silence("next")).all().stream()
+        return PluginUnderTest.of("whoami").query(query, request -> Reply.drop("next")).allRecords().stream()
                 .map(ResourceRecord::type)
                 .toList();
     }
 
     @Test
-    void nsidIsForThoseWhoAskForIt() {
-        OnePlugin nsid = OnePlugin.of("nsid fra 2");
+    void nsidIsSentOnlyOnRequest() {
+        PluginUnderTest nsid = PluginUnderTest.of("nsid fra 2");
         Reply answer = Reply.answer("next", List.of(ADDRESS), List.of());
-        assertThat(nsid.ask(QUERY, request -> answer).options()).isEmpty();
+        assertThat(nsid.query(QUERY, request -> answer).options()).isEmpty();
 
-        var wanted = new EdnsOption(EdnsOption.NSID, new byte[0]);
-        Query asking = QUERY.with(Optional.of(new Query.Edns(1232, 0, false, List.of(wanted))));
-        assertThat(nsid.ask(asking, request -> answer).options())
+        var nsidRequest = new EdnsOption(EdnsOption.NSID, new byte[0]);
+        Query nsidQuery = QUERY.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(nsidRequest))));
+        assertThat(nsid.query(nsidQuery, request -> answer).options())
                 .containsExactly(
                         new EdnsOption(
                                 EdnsOption.NSID,
@@ -141,39 +141,39 @@ class SmallPluginsTest {
         "localhost_prefix on, 127.0.0.1",
         "localhost_prefix off, 10.0.0.1",
     })
-    void localAnswersForSearchListsUnlessToldNotTo(String option, String address) {
+    void localAnswersLocalhostPrefixUnlessDisabled(String option, String address) {
         Reply reply =
-                OnePlugin.of("local {\n" + option + "\n}")
-                        .ask(
+                PluginUnderTest.of("local {\n" + option + "\n}")
+                        .query(
                                 Query.of(DomainName.parse("LocalHost.example.org."), RecordType.A),
                                 request -> Reply.answer("next", List.of(ADDRESS), List.of()));
 
-        assertThat(IpLiteral.text(reply.answers().getFirst().dataCopy())).isEqualTo(address);
+        assertThat(IpLiteral.format(reply.answers().getFirst().dataCopy())).isEqualTo(address);
     }
 
     @Test
-    void debugTellsMoreAsLongAsItIsInForce() throws Exception {
+    void debugEnablesDebugLoggingWhileActive() throws Exception {
         Logger log = LoggerFactory.getLogger("dev.portolan.dns.plugin");
         boolean before = log.isDebugEnabled();
-        try (AutoCloseable ignored = OnePlugin.of("debug").parts().tasks().getFirst().get()) {
+        try (AutoCloseable ignored = PluginUnderTest.of("debug").context().tasks().getFirst().get()) {
             assertThat(log.isDebugEnabled()).isTrue();
         }
         assertThat(log.isDebugEnabled()).isEqualTo(before);
     }
 
     @Test
-    void erraticDropsAndCutsByTurns() {
-        OnePlugin erratic = OnePlugin.of("erratic {\ndrop 3\ntruncate 2\n}");
-        List<String> fates =
+    void erraticDropsAndTruncatesPeriodically() {
+        PluginUnderTest erratic = PluginUnderTest.of("erratic {\ndrop 3\ntruncate 2\n}");
+        List<String> outcomes =
                 IntStream.range(0, 6)
-                        .mapToObj(i -> erratic.ask(QUERY, request -> Reply.silence("next")))
+                        .mapToObj(i -> erratic.query(QUERY, request -> Reply.drop("next")))
                         .map(reply ->
-                                reply.delivery() == Reply.Delivery.NOBODY
+                                reply.audience() == Reply.Audience.NONE
                                         ? "dropped"
                                         : reply.truncated() ? "truncated" : "whole")
                         .toList();
 
-        assertThat(fates).containsExactly("dropped", "whole", "truncated", "dropped", "truncated", "whole");
+        assertThat(outcomes).containsExactly("dropped", "whole", "truncated", "dropped", "truncated", "whole");
     }
 
     @Test
@@ -185,8 +185,8 @@ class SmallPluginsTest {
                                         NAME, 60, new byte[] {10, (byte) (i % 4), 0, (byte) i}))
                         .toList();
         Reply reply =
-                OnePlugin.of("loadbalance {\nprefer 10.2.0.0/16 10.1.0.0/16\n}")
-                        .ask(QUERY, request -> Reply.answer("next", addresses, List.of()));
+                PluginUnderTest.of("loadbalance {\nprefer 10.2.0.0/16 10.1.0.0/16\n}")
+                        .query(QUERY, request -> Reply.answer("next", addresses, List.of()));
 
         assertThat(reply.answers()).containsExactlyInAnyOrderElementsOf(addresses);
         assertThat(reply.answers().subList(0, 10))
@@ -201,11 +201,11 @@ class SmallPluginsTest {
         "'fallthrough example.net\nfallthrough_unsupported', TXT, hosts",
         "fallthrough, AAAA, hosts",
     })
-    void hostsKeepsOtherTypesOfItsNamesUnlessToldOtherwise(
+    void hostsFallsThroughForUnsupportedTypesOnlyIfConfigured(
             String options, String type, String source) {
         Reply reply =
-                OnePlugin.of("hosts /nowhere {\n10.0.0.1 www.example.org\n" + options + "\n}")
-                        .ask(
+                PluginUnderTest.of("hosts /nowhere {\n10.0.0.1 www.example.org\n" + options + "\n}")
+                        .query(
                                 Query.of(NAME, org.xbill.DNS.Type.value(type)),
                                 request -> Reply.failure(ResponseCode.REFUSED, "next", ""));
 
@@ -220,29 +220,29 @@ class SmallPluginsTest {
         "b.a.apps.example.org., ''",
         "apps.example.org., ''",
     })
-    void aStarInHostsStandsForOneLabel(String name, String address) {
+    void hostsWildcardMatchesOneLabel(String name, String address) {
         Reply reply =
-                OnePlugin.of(
+                PluginUnderTest.of(
                                 "hosts /nowhere {\n10.0.0.2 *.apps.example.org\n"
                                         + "10.0.0.3 own.apps.example.org\n}")
-                        .ask(
+                        .query(
                                 Query.of(DomainName.parse(name), RecordType.A),
-                                request -> Reply.silence("next"));
+                                request -> Reply.drop("next"));
 
         assertThat(
                         reply.answers().stream()
-                                .map(record -> IpLiteral.text(record.dataCopy()))
+                                .map(record -> IpLiteral.format(record.dataCopy()))
                                 .reduce("", String::concat))
                 .isEqualTo(address);
     }
 
     @Test
-    void aclCountsByWhatItDid() {
-        OnePlugin acl = OnePlugin.of("acl example.org {\nblock net 10.0.0.0/8\n}");
+    void aclCountsBlockedAndAllowedRequests() {
+        PluginUnderTest acl = PluginUnderTest.of("acl example.org {\nblock net 10.0.0.0/8\n}");
         for (String client : List.of("10.1.1.1", "10.2.2.2", "192.0.2.1")) {
-            acl.ask(
-                    Requests.from(InetAddress.ofLiteral(client), QUERY, Request.Whole.NOTHING),
-                    request -> Reply.silence("next"));
+            acl.query(
+                    DnsTestRequests.from(InetAddress.ofLiteral(client), QUERY, Request.InternalResolver.REFUSE_ALL),
+                    request -> Reply.drop("next"));
         }
 
         assertThat(acl.registry().scrape())

@@ -1,19 +1,19 @@
 package dev.portolan.dns.server;
 
-import static dev.portolan.dns.fixture.StreamClient.query;
+import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.dns.plugin.BlockTerms;
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.Listening;
+import dev.portolan.dns.plugin.ServerBlockOptions;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.ServerParts.PageContent;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.ServerContext.HttpContent;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
@@ -63,7 +63,7 @@ class ClientLimitsIT {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /** Answers everything with 60 KB. */
-    private static final class LargeAnswers implements Plugin {
+    private static final class LargeAnswerPlugin implements Plugin {
 
         @Override
         public String name() {
@@ -71,7 +71,7 @@ class ClientLimitsIT {
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
 
             return Reply.answer(
                     name(),
@@ -81,26 +81,26 @@ class ClientLimitsIT {
         }
     }
 
-    private final LargeAnswers plugin = new LargeAnswers();
-    private final Responder large =
-            new Responder(
+    private final LargeAnswerPlugin plugin = new LargeAnswerPlugin();
+    private final QueryResponder largeResponder =
+            new QueryResponder(
                     new ZoneRouter(
                             "dns://:0",
                             Map.of(
                                     DomainName.ROOT,
                                     List.of(
-                                            new ZoneRouter.Served(
-                                                    new Block(
+                                            new ZoneRouter.Candidate(
+                                                    new PluginChain(
                                                             List.of(plugin),
                                                             List.of(),
-                                                            BlockTerms.DEFAULT),
+                                                            ServerBlockOptions.DEFAULT),
                                                     Optional.empty())))));
 
     @Test
     void pipelinedHttpRequestsWaitUntilRepliesAreRead() throws Exception {
         int count = 120; // Netty closes a connection with more than 128 unanswered requests.
         String head = "GET " + path("a.") + " HTTP/1.1\r\nHost: x\r\n";
-        try (HttpListener listener = https(large);
+        try (HttpListener listener = https(largeResponder);
                 Socket client = send(listener.address(), (head + "\r\n").repeat(count))) {
             // Without backpressure, the replies after the first MiB would be short refusals.
             client.getInputStream().skipNBytes(count * 60_000L);
@@ -110,7 +110,7 @@ class ClientLimitsIT {
     @Test
     void unreadHttp2RepliesAreLimited() throws Exception {
         Vertx vertx = Vertx.vertx();
-        try (HttpListener listener = https(large)) {
+        try (HttpListener listener = https(largeResponder)) {
             HttpClientAgent client =
                     vertx.createHttpClient(
                             new HttpClientOptions()
@@ -143,8 +143,8 @@ class ClientLimitsIT {
 
     @Test
     void httpQueriesShareTheLimitOnWaitingQueries() throws Exception {
-        Responder responder = new StalledPlugin().responder();
-        for (int i = 0; i < Responder.MAX_WAITING; i++) {
+        QueryResponder responder = new StalledPlugin().responder();
+        for (int i = 0; i < QueryResponder.MAX_WAITING; i++) {
             assertThat(responder.tryBeginWait(new InetSocketAddress("192.0.2." + i % 2, 53)))
                     .isTrue();
         }
@@ -162,7 +162,7 @@ class ClientLimitsIT {
 
     @Test
     void aLargeHttpQueryIsRefused() throws Exception {
-        try (HttpListener listener = https(large);
+        try (HttpListener listener = https(largeResponder);
                 Socket client =
                         send(
                                 listener.address(),
@@ -176,7 +176,7 @@ class ClientLimitsIT {
 
     @Test
     void concurrentTransfersAreLimited() throws IOException {
-        assertThat(nestedTransfers(100)).isEqualTo(Responder.MAX_TRANSFERS);
+        assertThat(nestedTransfers(100)).isEqualTo(QueryResponder.MAX_TRANSFERS);
         assertThat(nestedTransfers(1)).isEqualTo(1);
     }
 
@@ -190,12 +190,12 @@ class ClientLimitsIT {
         byte[] wire = query(1, "a.").toWire();
         var encoder = new ReplyEncoder();
         var sent = new AtomicInteger();
-        large.transfer(
-                large.prepare(
+        largeResponder.transfer(
+                largeResponder.prepare(
                                 QueryDecoder.decode(wire, wire.length),
                                 LOOPBACK,
                                 LOOPBACK,
-                                Transport.TCP)
+                                DnsTransport.TCP)
                         .orElseThrow(),
                 wire.length,
                 0,
@@ -210,9 +210,9 @@ class ClientLimitsIT {
 
     @ParameterizedTest
     @CsvSource({"1, PT1H, GET /health HT", "1, PT1H, ''", "64, PT0.1S, ''"})
-    void aStalledRequestForAPageIsDisplacedOrTimesOut(
+    void stalledHealthRequestIsEvictedOrTimesOut(
             int maxExchanges, Duration deadline, String sent) throws Exception {
-        try (var executor = new PageExecutor(maxExchanges, deadline);
+        try (var executor = new HttpExchangeExecutor(maxExchanges, deadline);
                 var server = new PageListener(LOOPBACK, executor);
                 Socket stalled = send(server.address(), sent);
                 Socket _ = send(server.address(), sent)) {
@@ -230,9 +230,9 @@ class ClientLimitsIT {
     })
     void aProbeIsAnsweredWhileSilentConnectionsFillTheListener(
             String request, int status, String body) throws Exception {
-        try (var executor = new PageExecutor(1, Duration.ofHours(1));
+        try (var executor = new HttpExchangeExecutor(1, Duration.ofHours(1));
                 var server = new PageListener(LOOPBACK, executor)) {
-            server.serve("/health", () -> PageContent.text(200, "OK"));
+            server.serve("/health", () -> HttpContent.text(200, "OK"));
             try (Socket _ = send(server.address(), "");
                     Socket probe =
                             send(server.address(), request + " HTTP/1.1\r\nHost: a\r\n\r\n")) {
@@ -245,14 +245,14 @@ class ClientLimitsIT {
         }
     }
 
-    private static HttpListener https(Responder responder) throws IOException {
+    private static HttpListener https(QueryResponder responder) throws IOException {
         return HttpListener.open(
                 LOOPBACK,
-                Listening.DEFAULT.withRead(Duration.ofMinutes(1)),
-                Listening::https,
+                ListenerOptions.DEFAULT.withReadTimeout(Duration.ofMinutes(1)),
+                ListenerOptions::https,
                 _ ->
-                        new HttpsQueries(
-                                new HttpAnswers(responder, new Encoders()),
+                        new DnsOverHttpsHandler(
+                                new HttpQueryResponder(responder, new EncoderPool()),
                                 "https://:0",
                                 new SimpleMeterRegistry()));
     }

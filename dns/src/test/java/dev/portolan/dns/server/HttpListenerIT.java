@@ -1,12 +1,12 @@
 package dev.portolan.dns.server;
 
-import static dev.portolan.dns.fixture.StreamClient.query;
+import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.dns.plugin.HttpLimits;
-import dev.portolan.dns.plugin.Listening;
+import dev.portolan.dns.plugin.ListenerOptions;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
@@ -34,8 +34,8 @@ import java.util.concurrent.CompletableFuture;
  */
 @Timeout(60)
 class HttpListenerIT {
-    private static final Listening ONE_CONNECTION =
-            Listening.DEFAULT.withHttps(new HttpLimits(1, 100));
+    private static final ListenerOptions ONE_CONNECTION =
+            ListenerOptions.DEFAULT.withHttps(new HttpLimits(1, 100));
 
     private final StalledPlugin slow = new StalledPlugin();
     private HttpListener listener;
@@ -46,17 +46,17 @@ class HttpListenerIT {
                 HttpListener.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         ONE_CONNECTION,
-                        Listening::https,
+                        ListenerOptions::https,
                         vertx ->
-                                new HttpsQueries(
-                                        new HttpAnswers(slow.responder(), new Encoders()),
+                                new DnsOverHttpsHandler(
+                                        new HttpQueryResponder(slow.responder(), new EncoderPool()),
                                         "https://:0",
                                         new SimpleMeterRegistry()));
     }
 
     @ParameterizedTest
     @EnumSource(HttpClient.Version.class)
-    void aListenerThatIsClosedAnswersWhatItHasTaken(HttpClient.Version version) throws Exception {
+    void closeWaitsForQueriesInFlight(HttpClient.Version version) throws Exception {
         try (HttpClient client = client(version)) {
             CompletableFuture<HttpResponse<byte[]>> response =
                     client.sendAsync(post("a.slow."), HttpResponse.BodyHandlers.ofByteArray());
@@ -78,13 +78,13 @@ class HttpListenerIT {
     }
 
     @Test
-    void aConnectionTooManyIsClosedUntilThereIsRoom() throws Exception {
+    void rejectsExcessConnectionUntilLimitIsRaised() throws Exception {
         try (HttpClient first = client(HttpClient.Version.HTTP_1_1);
                 HttpClient second = client(HttpClient.Version.HTTP_1_1)) {
             assertThat(send(first).statusCode()).isEqualTo(200);
             assertThatThrownBy(() -> send(second)).isInstanceOf(IOException.class);
 
-            listener.serve(Listening.DEFAULT);
+            listener.applyOptions(ListenerOptions.DEFAULT);
             assertThat(send(second).statusCode()).isEqualTo(200);
         } finally {
             listener.close();
@@ -93,18 +93,18 @@ class HttpListenerIT {
 
     @ParameterizedTest
     @CsvSource({"0", "11", "12", "65535", "65536", "1000000"})
-    void aBodyThatIsNoQueryIsRefusedWhateverItsTypeAndLength(int length) throws Exception {
+    void rejectsInvalidBodyOfAnyLength(int length) throws Exception {
         try (HttpClient client = client(HttpClient.Version.HTTP_1_1)) {
             byte[] body = new byte[length];
             Arrays.fill(body, (byte) 0xff);
-            HttpRequest wrong =
+            HttpRequest invalid =
                     HttpRequest.newBuilder(uri())
                             .timeout(Duration.ofSeconds(20))
                             .header("content-type", "text/html")
                             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                             .build();
 
-            HttpResponse<String> refused = client.send(wrong, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> refused = client.send(invalid, HttpResponse.BodyHandlers.ofString());
 
             assertThat(refused.statusCode()).isEqualTo(400);
             assertThat(send(client).statusCode()).as("the connection is still usable").isEqualTo(200);

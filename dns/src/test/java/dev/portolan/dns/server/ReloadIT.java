@@ -1,6 +1,6 @@
 package dev.portolan.dns.server;
 
-import static dev.portolan.dns.fixture.StreamClient.query;
+import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Certificates;
-import dev.portolan.dns.fixture.StreamClient;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.fixture.DnsTestCertificates;
+import dev.portolan.dns.fixture.DnsTcpClient;
+import dev.portolan.dns.plugin.PluginServices;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -55,31 +55,31 @@ import javax.net.ssl.TrustManagerFactory;
  */
 @Timeout(120)
 class ReloadIT {
-    private static final int CHANGES = 30;
+    private static final int RELOADS = 30;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<String, Integer> answered = new ConcurrentHashMap<>();
-    private RunningServer server;
-    private SSLContext trust;
+    private CorefileServer server;
+    private SSLContext sslContext;
     private volatile boolean done;
 
     @FunctionalInterface
     private interface Client {
-        Message ask(Message query) throws Exception;
+        Message exchange(Message query) throws Exception;
     }
 
     @BeforeEach
     void start() throws Exception {
-        var certificates = new Certificates(folder);
+        var certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");
-        trust = trusting(certificates.authority());
+        sslContext = trusting(certificates.caFile());
         server =
-                RunningServer.start(
+                CorefileServer.start(
                         corefile(1, ""),
-                        new Services(
+                        new PluginServices(
                                 Optional::empty,
                                 new ClientLocation.Outside(Optional.empty()),
                                 registry,
@@ -101,26 +101,26 @@ class ReloadIT {
         udp.setPort(port("dns"));
         udp.setTimeout(Duration.ofSeconds(10));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                var tcp = StreamClient.to(port("dns"));
+                var tcp = DnsTcpClient.connect(port("dns"));
                 var tls =
-                        new StreamClient(
-                                trust.getSocketFactory().createSocket("localhost", port("tls")));
-                HttpClient http = HttpClient.newBuilder().sslContext(trust).build()) {
+                        new DnsTcpClient(
+                                sslContext.getSocketFactory().createSocket("localhost", port("tls")));
+                HttpClient http = HttpClient.newBuilder().sslContext(sslContext).build()) {
             List<Future<?>> clients = new ArrayList<>();
-            clients.add(threads.submit(() -> askOn("udp", udp::send)));
-            clients.add(threads.submit(() -> askOn("tcp", tcp::ask)));
-            clients.add(threads.submit(() -> askOn("tls", tls::ask)));
-            clients.add(threads.submit(() -> askOn("https", query -> post(http, query))));
+            clients.add(threads.submit(() -> queryUntilDone("udp", udp::send)));
+            clients.add(threads.submit(() -> queryUntilDone("tcp", tcp::exchange)));
+            clients.add(threads.submit(() -> queryUntilDone("tls", tls::exchange)));
+            clients.add(threads.submit(() -> queryUntilDone("https", query -> post(http, query))));
 
             await().atMost(Duration.ofSeconds(30)).until(() -> answered.size() == 4);
-            for (int change = 2; change < CHANGES; change++) {
+            for (int change = 2; change < RELOADS; change++) {
                 Map<String, Integer> before = Map.copyOf(answered);
-                server.change(corefile(change, change % 2 == 0 ? "dns://.:0" : ""));
+                server.reload(corefile(change, change % 2 == 0 ? "dns://.:0" : ""));
                 await().atMost(Duration.ofSeconds(30))
                         .until(() ->
                                 before.entrySet().stream()
-                                        .allMatch(one ->
-                                                answered.get(one.getKey()) > one.getValue()));
+                                        .allMatch(entry ->
+                                                answered.get(entry.getKey()) > entry.getValue()));
             }
             done = true;
             for (Future<?> client : clients) {
@@ -130,26 +130,26 @@ class ReloadIT {
     }
 
     @Test
-    void aCorefileThatCannotBeServedChangesNothing() throws Exception {
+    void failedReloadKeepsOldCorefile() throws Exception {
         try (var taken = new java.net.ServerSocket(0)) {
-            Corefile impossible =
+            Corefile unbindable =
                     Corefile.parse(
                             "dns://.:0 {\n whoami\n}\ntls://.:%d {\n bind 0.0.0.0\n whoami\n}"
                                     .formatted(taken.getLocalPort()));
-            assertThatThrownBy(() -> server.change(impossible))
+            assertThatThrownBy(() -> server.reload(unbindable))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen on tls://0.0.0.0:" + taken.getLocalPort());
         }
-        try (var tcp = StreamClient.to(port("dns"))) {
-            assertThat(tcp.ask(query(1, "www.example.org.")).getSection(Section.ANSWER))
+        try (var tcp = DnsTcpClient.connect(port("dns"))) {
+            assertThat(tcp.exchange(query(1, "www.example.org.")).getSection(Section.ANSWER))
                     .singleElement()
                     .satisfies(record -> assertThat(record.getTTL()).isEqualTo(1));
         }
     }
 
-    private Void askOn(String transport, Client client) throws Exception {
+    private Void queryUntilDone(String transport, Client client) throws Exception {
         for (int id = 1; !done; id = id % 60_000 + 1) {
-            Message reply = client.ask(query(id, "www.example.org."));
+            Message reply = client.exchange(query(id, "www.example.org."));
             assertThat(reply.getHeader().getID()).isEqualTo(id);
             assertThat(reply.getRcode()).as(transport).isEqualTo(Rcode.NOERROR);
             assertThat(reply.getSection(Section.ANSWER)).as(transport).hasSize(1);
@@ -175,7 +175,7 @@ class ReloadIT {
         return new Message(response.body());
     }
 
-    private Corefile corefile(int ttl, String more) {
+    private Corefile corefile(int ttl, String extraKeys) {
         return Corefile.parse(
                 """
                 dns://example.org:0 tls://example.org:0 https://example.org:0 %3$s {
@@ -186,21 +186,21 @@ class ReloadIT {
                     }
                 }
                 """
-                        .formatted(folder, ttl, more));
+                        .formatted(directory, ttl, extraKeys));
     }
 
     private int port(String scheme) {
-        return server.bound()
+        return server.boundAddresses()
                 .get(
                         new ListenAddress(
                                 ListenAddress.Scheme.find(scheme).orElseThrow(), "127.0.0.1", 0))
                 .getPort();
     }
 
-    private static SSLContext trusting(Path authority) throws Exception {
+    private static SSLContext trusting(Path caFile) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        try (InputStream input = Files.newInputStream(authority)) {
+        try (InputStream input = Files.newInputStream(caFile)) {
             store.setCertificateEntry(
                     "authority",
                     CertificateFactory.getInstance("X.509").generateCertificate(input));

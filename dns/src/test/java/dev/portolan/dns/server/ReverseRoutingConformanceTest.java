@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.discovery.ClientLocation;
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ReverseZones;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.IpLiteral;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * Checks that reverse lookups reach server blocks with CIDR keys as in CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ReverseRoutingConformanceTest {
     /**
  * The server block key that each CoreDNS test uses.
@@ -47,40 +47,40 @@ class ReverseRoutingConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                 "dns-cases.json", node -> node.path("kind").asText().equals("reverse-zone-routing"))
                 .stream();
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void answersForItsNetworkAlone(JsonNode given) {
-        String test = given.path("source").asText().replaceFirst(".*:(\\w+)#.*", "$1");
-        String address = given.path("fields").path("addr").asText();
+    void routesOnlyAddressesInsideNetwork(JsonNode testCase) {
+        String test = testCase.path("source").asText().replaceFirst(".*:(\\w+)#.*", "$1");
+        String address = testCase.path("fields").path("addr").asText();
         DomainName name =
                 IpLiteral.parse(address)
                         .map(ReverseZones::nameOf)
                         .orElseGet(() -> DomainName.parse(address));
         Corefile corefile = Corefile.parse(KEYS.get(test) + " {\nwhoami\n}\n");
-        ServerPlan plan = Planner.plan(corefile, services(), 53, "");
+        ServerPlan plan = ServerPlanner.plan(corefile, services(), 53, "");
         Query query = Query.of(name, RecordType.PTR);
 
         boolean served =
                 plan.routers().values().stream()
                         .anyMatch(router ->
-                                router.route(query, Requests.of(query).arrival()).isPresent());
+                                router.route(query, DnsTestRequests.of(query).connectionInfo()).isPresent());
 
-        assertThat(served).isEqualTo(given.path("rcode").asText().equals("NOERROR"));
+        assertThat(served).isEqualTo(testCase.path("rcode").asText().equals("NOERROR"));
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("reverse-routing", PASSED.get(), 0);
+        ConformanceCases.report("reverse-routing", PASSED.get(), 0);
     }
 
-    static Services services() {
-        return new Services(
+    static PluginServices services() {
+        return new PluginServices(
                 Optional::empty,
                 new ClientLocation.Outside(Optional.empty()),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),

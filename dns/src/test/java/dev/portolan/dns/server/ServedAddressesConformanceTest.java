@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.wire.DomainName;
@@ -25,65 +25,65 @@ import java.util.stream.Stream;
 /**
  * Checks listener grouping, zone conflicts and the startup banner against CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ServedAddressesConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    private static Stream<Case> of(String kind) {
-        return Cases.select("corefile-cases.json", node -> node.path("kind").asText().equals(kind))
+    private static Stream<Case> casesOfKind(String kind) {
+        return ConformanceCases.select("corefile-cases.json", node -> node.path("kind").asText().equals(kind))
                 .stream()
                 .map(Case::new);
     }
 
     static Stream<Case> names() {
-        return of("zone-name-syntax-1035");
+        return casesOfKind("zone-name-syntax-1035");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("names")
-    void knowsUnusualNames(Case given) {
-        assertThat(Banner.followsPreferredSyntax(given.json().path("input").asText()))
-                .isEqualTo(given.json().path("expected").path("match").asBoolean());
+    void detectsNamesOutsidePreferredSyntax(Case testCase) {
+        assertThat(StartupBanner.followsPreferredSyntax(testCase.json().path("input").asText()))
+                .isEqualTo(testCase.json().path("expected").path("match").asBoolean());
         PASSED.incrementAndGet();
     }
 
     static Stream<Case> banners() {
-        return of("startup-banner");
+        return casesOfKind("startup-banner");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("banners")
-    void saysWhatIsServed(Case given) {
-        JsonNode input = given.json().path("input");
+    void bannerMatchesCoreDns(Case testCase) {
+        JsonNode input = testCase.json().path("input");
         String transport = input.path("protocol").asText().replace("://", "");
         HostPort address = UpstreamAddresses.parse(input.path("addr").asText(), 53);
         List<String> zones = new ArrayList<>();
         input.path("zones").fieldNames().forEachRemaining(zones::add);
-        var at =
+        var listenAddress =
                 new ListenAddress(
                         ListenAddress.Scheme.find(transport.isEmpty() ? "dns" : transport)
                                 .orElseThrow(),
                         address.host(),
                         address.port());
 
-        assertThat(Banner.of(at, zones))
-                .isEqualTo(given.json().path("expected").path("output").asText());
+        assertThat(StartupBanner.of(listenAddress, zones))
+                .isEqualTo(testCase.json().path("expected").path("output").asText());
         PASSED.incrementAndGet();
     }
 
     static Stream<Case> overlaps() {
-        return of("zone-overlap");
+        return casesOfKind("zone-overlap");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("overlaps")
-    void findsZonesThatAreInEachOthersWay(Case given) {
-        Claims claims = new Claims();
-        for (JsonNode step : given.json().path("sequence")) {
+    void detectsOverlappingZones(Case testCase) {
+        ZoneConflicts zoneConflicts = new ZoneConflicts();
+        for (JsonNode step : testCase.json().path("sequence")) {
             JsonNode zone = step.path("zone");
             Optional<String> conflict =
-                    claims.take(
-                            new Claims.Claim(
+                    zoneConflicts.register(
+                            new ZoneConflicts.ZoneBinding(
                                     DomainName.parse(zone.path("Zone").asText()),
                                     new ListenAddress(
                                             ListenAddress.Scheme.find(
@@ -106,14 +106,14 @@ class ServedAddressesConformanceTest {
     }
 
     static Stream<Case> groups() {
-        return of("listen-grouping");
+        return casesOfKind("listen-grouping");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("groups")
-    void servesTogetherWhatIsAtOneAddress(Case given) {
+    void groupsServerBlocksByListenAddress(Case testCase) {
         StringBuilder corefile = new StringBuilder();
-        for (JsonNode config : given.json().path("configs")) {
+        for (JsonNode config : testCase.json().path("configs")) {
             corefile.append(config.path("Transport").asText().toLowerCase(Locale.ROOT))
                     .append("://")
                     .append(config.path("Zone").asText())
@@ -126,10 +126,10 @@ class ServedAddressesConformanceTest {
             corefile.append("whoami\n}\n");
         }
         List<String> expected = new ArrayList<>();
-        given.json().path("expected").forEach(address -> expected.add(address.asText()));
+        testCase.json().path("expected").forEach(address -> expected.add(address.asText()));
 
         ServerPlan plan =
-                Planner.plan(
+                ServerPlanner.plan(
                         Corefile.parse(corefile.toString()),
                         ReverseRoutingConformanceTest.services(),
                         53,
@@ -143,7 +143,7 @@ class ServedAddressesConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("served-addresses", PASSED.get(), 0);
+        ConformanceCases.report("served-addresses", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {

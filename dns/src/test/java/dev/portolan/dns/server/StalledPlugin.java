@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.BlockTerms;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.ServerBlockOptions;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -19,21 +19,21 @@ import java.util.concurrent.Semaphore;
  */
 final class StalledPlugin implements Plugin {
     private final CountDownLatch released = new CountDownLatch(1);
-    private final Semaphore waiting = new Semaphore(0);
+    private final Semaphore arrived = new Semaphore(0);
 
     /**
  * Returns a responder that serves {@code slow.} with this plugin and answers {@code quick.} immediately.
  */
-    Responder responder() {
-        Map<DomainName, List<ZoneRouter.Served>> blocks = new HashMap<>();
-        blocks.put(DomainName.parse("slow."), served(this));
-        blocks.put(DomainName.parse("quick."), served(new QuickPlugin()));
-        return new Responder(new ZoneRouter("dns://:0", blocks));
+    QueryResponder responder() {
+        Map<DomainName, List<ZoneRouter.Candidate>> blocks = new HashMap<>();
+        blocks.put(DomainName.parse("slow."), candidates(this));
+        blocks.put(DomainName.parse("quick."), candidates(new QuickPlugin()));
+        return new QueryResponder(new ZoneRouter("dns://:0", blocks));
     }
 
     /** Returns the number of queries beyond the ones that were awaited. */
-    int furtherQueries() {
-        return waiting.availablePermits();
+    int unawaitedQueries() {
+        return arrived.availablePermits();
     }
 
     void release() {
@@ -44,7 +44,7 @@ final class StalledPlugin implements Plugin {
  * Blocks until {@code count} more queries have reached the plugin.
  */
     void awaitQueries(int count) throws InterruptedException {
-        waiting.acquire(count);
+        arrived.acquire(count);
     }
 
     @Override
@@ -58,8 +58,8 @@ final class StalledPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        waiting.release();
+    public Reply serve(Request request, QueryHandler next) {
+        arrived.release();
         try {
             released.await();
         } catch (InterruptedException e) {
@@ -68,10 +68,10 @@ final class StalledPlugin implements Plugin {
         return Reply.answer(name(), List.of(), List.of());
     }
 
-    private static List<ZoneRouter.Served> served(Plugin plugin) {
+    private static List<ZoneRouter.Candidate> candidates(Plugin plugin) {
         return List.of(
-                new ZoneRouter.Served(
-                        new Block(List.of(plugin), List.of(), BlockTerms.DEFAULT),
+                new ZoneRouter.Candidate(
+                        new PluginChain(List.of(plugin), List.of(), ServerBlockOptions.DEFAULT),
                         Optional.empty()));
     }
 
@@ -82,7 +82,7 @@ final class StalledPlugin implements Plugin {
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
             return Reply.answer(name(), List.of(), List.of());
         }
     }

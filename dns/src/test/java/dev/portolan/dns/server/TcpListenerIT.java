@@ -1,13 +1,13 @@
 package dev.portolan.dns.server;
 
-import static dev.portolan.dns.fixture.StreamClient.query;
+import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.dns.fixture.StreamClient;
-import dev.portolan.dns.plugin.Listening;
+import dev.portolan.dns.fixture.DnsTcpClient;
+import dev.portolan.dns.plugin.ListenerOptions;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,26 +37,26 @@ import java.util.Optional;
 class TcpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();
     private TcpListener listener;
-    private StreamClient client;
+    private DnsTcpClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        connect(Listening.DEFAULT);
+        connect(ListenerOptions.DEFAULT);
     }
 
-    private void connect(Listening how) throws IOException {
+    private void connect(ListenerOptions options) throws IOException {
         listener =
                 TcpListener.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        new Endpoint.Answering(slow.responder(), new Encoders(), Optional.empty()),
-                        how);
+                        new PlainDnsListener.ListenerContext(slow.responder(), new EncoderPool(), Optional.empty()),
+                        options);
         listener.start();
-        client = StreamClient.to(listener.address().getPort());
+        client = DnsTcpClient.connect(listener.address().getPort());
     }
 
-    private void connectAnew(Listening how) throws IOException {
+    private void restartWith(ListenerOptions options) throws IOException {
         close();
-        connect(how);
+        connect(options);
     }
 
     @AfterEach
@@ -67,31 +67,31 @@ class TcpListenerIT {
     }
 
     @Test
-    void whatIsAskedTogetherIsAnsweredInOrderAndInOneWrite() throws IOException {
+    void answersPipelinedQueriesInOrderAndInOneWrite() throws IOException {
         client.send(query(1, "a.quick."), query(2, "b.quick."), query(3, "c.quick."));
 
         byte[] replies = new byte[1000];
         int length = client.readOnce(replies);
 
-        int each = 2 + query(1, "a.quick.").toWire().length;
-        assertThat(length).isEqualTo(3 * each);
-        assertThat(new byte[] {replies[3], replies[3 + each], replies[3 + 2 * each]})
+        int frameLength = 2 + query(1, "a.quick.").toWire().length;
+        assertThat(length).isEqualTo(3 * frameLength);
+        assertThat(new byte[] {replies[3], replies[3 + frameLength], replies[3 + 2 * frameLength]})
                 .containsExactly(1, 2, 3);
     }
 
     @Test
-    void aQueryThatWaitsDoesNotHoldUpTheNext() throws IOException {
+    void blockingQueryDoesNotDelayLaterOnes() throws IOException {
         client.send(query(1, "a.slow."), query(2, "b.quick."));
         assertThat(client.receive().getHeader().getID()).isEqualTo(2);
 
-        assertThat(client.ask(query(3, "c.quick.")).getHeader().getID()).isEqualTo(3);
+        assertThat(client.exchange(query(3, "c.quick.")).getHeader().getID()).isEqualTo(3);
 
         slow.release();
         assertThat(client.receive().getHeader().getID()).isEqualTo(1);
     }
 
     @Test
-    void moreQueriesThanMayWaitAreReadLaterAndNoneIsLost() throws Exception {
+    void defersQueriesBeyondInFlightLimitWithoutLoss() throws Exception {
         int count = TcpConnection.MAX_WAITING + 50;
         for (int id = 0; id < count; id++) {
             client.send(query(id, "a.slow."));
@@ -107,13 +107,13 @@ class TcpListenerIT {
     }
 
     @Test
-    void saysForHowLongASilentConnectionStaysOpenWhenAsked() throws IOException {
-        Message asks = query(1, "a.quick.");
-        asks.addRecord(
+    void sendsKeepaliveTimeoutOnRequest() throws IOException {
+        Message keepaliveQuery = query(1, "a.quick.");
+        keepaliveQuery.addRecord(
                 new OPTRecord(1232, 0, 0, 0, new TcpKeepaliveOption()),
                 org.xbill.DNS.Section.ADDITIONAL);
 
-        OPTRecord options = client.ask(asks).getOPT();
+        OPTRecord options = client.exchange(keepaliveQuery).getOPT();
 
         assertThat(options.getOptions())
                 .singleElement()
@@ -121,14 +121,14 @@ class TcpListenerIT {
                         TcpKeepaliveOption.class,
                         option ->
                                 assertThat(option.getTimeoutDuration())
-                                        .contains(Listening.DEFAULT.idle()));
-        assertThat(client.ask(query(2, "a.quick.")).getOPT()).isNull();
+                                        .contains(ListenerOptions.DEFAULT.idleTimeout()));
+        assertThat(client.exchange(query(2, "a.quick.")).getOPT()).isNull();
     }
 
     @Test
-    void aClientThatHasSaidEverythingStillGetsItsAnswers() throws Exception {
+    void answersAfterClientHalfCloses() throws Exception {
         client.send(query(1, "a.slow."));
-        client.endOfQueries();
+        client.shutdownOutput();
         slow.awaitQueries(1);
         slow.release();
 
@@ -137,7 +137,7 @@ class TcpListenerIT {
     }
 
     @Test
-    void aListenerThatIsClosedAnswersWhatItHasTaken() throws Exception {
+    void closeWaitsForQueriesInFlight() throws Exception {
         client.send(query(1, "a.slow."));
         slow.awaitQueries(1);
         Thread closing =
@@ -157,7 +157,7 @@ class TcpListenerIT {
     }
 
     @Test
-    void hangsUpOnWhatIsNoQuery() throws IOException {
+    void closesConnectionOnNonQueryMessage() throws IOException {
         Message reply = query(1, "a.quick.");
         reply.getHeader().setFlag(Flags.QR);
         client.send(reply);
@@ -166,34 +166,34 @@ class TcpListenerIT {
     }
 
     @Test
-    void hangsUpOnClientsThatDoNotFetchTheirReplies() throws IOException {
-        connectAnew(Listening.DEFAULT.withWrite(Duration.ofMillis(500)));
-        Message[] many = new Message[1000];
-        Arrays.fill(many, query(1, "a.quick."));
+    void disconnectsClientThatDoesNotRead() throws IOException {
+        restartWith(ListenerOptions.DEFAULT.withWriteTimeout(Duration.ofMillis(500)));
+        Message[] batch = new Message[1000];
+        Arrays.fill(batch, query(1, "a.quick."));
 
         // The server stops reading, so the client's write blocks until the connection is closed.
         assertThatThrownBy(
                         () -> {
                             while (true) {
-                                client.send(many);
+                                client.send(batch);
                             }
                         })
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void hangsUpOnClientsThatSayNothing() throws IOException {
-        connectAnew(Listening.DEFAULT.withRead(Duration.ofMillis(300)));
+    void enforcesReadAndIdleTimeouts() throws IOException {
+        restartWith(ListenerOptions.DEFAULT.withReadTimeout(Duration.ofMillis(300)));
         assertThatThrownBy(client::receive).isInstanceOf(EOFException.class);
 
-        connectAnew(Listening.DEFAULT.withIdle(Duration.ofMillis(300)));
-        assertThat(client.ask(query(1, "a.quick.")).getHeader().getID()).isEqualTo(1);
+        restartWith(ListenerOptions.DEFAULT.withIdleTimeout(Duration.ofMillis(300)));
+        assertThat(client.exchange(query(1, "a.quick.")).getHeader().getID()).isEqualTo(1);
         assertThatThrownBy(client::receive).isInstanceOf(EOFException.class);
     }
 
     @Test
-    void answersNoMoreThanAConnectionMayAsk() throws IOException {
-        connectAnew(Listening.DEFAULT.withTcpQueries(2));
+    void closesConnectionAfterMaxQueries() throws IOException {
+        restartWith(ListenerOptions.DEFAULT.withMaxTcpQueries(2));
         client.send(query(1, "a.quick."), query(2, "b.quick."), query(3, "c.quick."));
 
         assertThat(client.receive().getHeader().getID()).isEqualTo(1);
@@ -203,27 +203,27 @@ class TcpListenerIT {
 
     @Test
     void allConnectionsShareOneLimitOnWaitingQueries() throws Exception {
-        List<StreamClient> flood = new ArrayList<>();
+        List<DnsTcpClient> flood = new ArrayList<>();
         try {
-            int places = WaitingQueries.maxPerClient(Responder.MAX_WAITING);
-            for (int i = 0; i < places / TcpConnection.MAX_WAITING; i++) {
-                flood.add(StreamClient.to(listener.address().getPort()));
+            int permits = BlockingQueryLimiter.maxPerClient(QueryResponder.MAX_WAITING);
+            for (int i = 0; i < permits / TcpConnection.MAX_WAITING; i++) {
+                flood.add(DnsTcpClient.connect(listener.address().getPort()));
                 flood.getLast()
                         .send(
                                 Collections.nCopies(TcpConnection.MAX_WAITING, query(1, "a.slow."))
                                         .toArray(Message[]::new));
             }
-            slow.awaitQueries(places);
+            slow.awaitQueries(permits);
         } finally {
-            for (StreamClient gone : flood) {
-                gone.close();
+            for (DnsTcpClient flooder : flood) {
+                flooder.close();
             }
         }
-        try (var other = StreamClient.to(listener.address().getPort())) {
-            assertThat(other.ask(query(2, "a.slow.")).getRcode()).isEqualTo(Rcode.REFUSED);
-            assertThat(other.ask(query(3, "a.quick.")).getRcode()).isZero();
+        try (var other = DnsTcpClient.connect(listener.address().getPort())) {
+            assertThat(other.exchange(query(2, "a.slow.")).getRcode()).isEqualTo(Rcode.REFUSED);
+            assertThat(other.exchange(query(3, "a.quick.")).getRcode()).isZero();
             slow.release();
-            await().until(() -> other.ask(query(4, "a.slow.")).getRcode() == Rcode.NOERROR);
+            await().until(() -> other.exchange(query(4, "a.slow.")).getRcode() == Rcode.NOERROR);
         }
     }
 }

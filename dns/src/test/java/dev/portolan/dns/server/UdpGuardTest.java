@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.discovery.ClientLocation;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
@@ -37,7 +37,7 @@ class UdpGuardTest {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";
     private static final String CLIENT_COOKIE = "2464c4abcf10c957";
     private static final InetAddress CLIENT = InetAddress.ofLiteral("198.51.100.100");
-    private static final long SECOND = 1_000_000_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private Instant now = Instant.ofEpochSecond(1_559_731_985);
 
@@ -50,64 +50,64 @@ class UdpGuardTest {
         "2001:db8:220:1:59de:d0f4:8769:82b8, 445536bcd2513298075a5d379663c962, 22681ab97d52c298,"
                 + " 1559741961, 010000005cf7c609a6bb79d16625507a",
     })
-    void givesTheCookiesOfTheExamplesInRfc9018(
-            String client, String secret, String asked, long time, String expected) {
+    void cookiesMatchRfc9018TestVectors(
+            String client, String secret, String clientCookie, long time, String expected) {
         now = Instant.ofEpochSecond(time);
         UdpGuard guard = guard(new UdpSettings(true, Optional.of(secret), 0));
 
-        UdpGuard.Verdict verdict = guard.judge(query(asked), InetAddress.ofLiteral(client), 0);
+        UdpGuard.Verdict verdict = guard.checkUdp(query(clientCookie), InetAddress.ofLiteral(client), 0);
 
-        assertThat(verdict.instead()).isEmpty();
-        assertThat(verdict.cookie()).contains(cookie(asked + expected));
+        assertThat(verdict.rejection()).isEmpty();
+        assertThat(verdict.cookie()).contains(cookie(clientCookie + expected));
     }
 
     @Test
-    void aLimitHoldsForTheWholeNetworkAndNotForOthers() {
+    void rateLimitAppliesPerNetwork() {
         UdpGuard guard = guard(new UdpSettings(false, Optional.empty(), 10));
         long start = System.nanoTime();
         Query query = query("");
         for (int i = 0; i < 10; i++) {
-            assertThat(guard.judge(query, address("192.0.2." + i), start).instead()).isEmpty();
+            assertThat(guard.checkUdp(query, address("192.0.2." + i), start).rejection()).isEmpty();
         }
 
-        Reply cut = guard.judge(query, address("192.0.2.200"), start).instead().orElseThrow();
-        Reply none = guard.judge(query, address("192.0.2.200"), start).instead().orElseThrow();
-        assertThat(cut.truncated()).isTrue();
-        assertThat(none.delivery()).isEqualTo(Reply.Delivery.NOBODY);
+        Reply truncated = guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
+        Reply dropped = guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
+        assertThat(truncated.truncated()).isTrue();
+        assertThat(dropped.audience()).isEqualTo(Reply.Audience.NONE);
 
-        assertThat(guard.judge(query, address("203.0.113.1"), start).instead()).isEmpty();
-        assertThat(guard.judge(query, address("192.0.2.1"), start + SECOND / 5).instead())
+        assertThat(guard.checkUdp(query, address("203.0.113.1"), start).rejection()).isEmpty();
+        assertThat(guard.checkUdp(query, address("192.0.2.1"), start + NANOS_PER_SECOND / 5).rejection())
                 .isEmpty();
     }
 
     @Test
-    void aClientWithAGoodCookieIsNotLimited() {
+    void validCookieBypassesRateLimit() {
         UdpGuard guard = guard(new UdpSettings(true, Optional.of(SECRET), 1));
         long start = System.nanoTime();
-        EdnsOption given = guard.judge(query(CLIENT_COOKIE), CLIENT, start).cookie().orElseThrow();
-        assertThat(guard.judge(query(CLIENT_COOKIE), CLIENT, start).instead()).isPresent();
+        EdnsOption issued = guard.checkUdp(query(CLIENT_COOKIE), CLIENT, start).cookie().orElseThrow();
+        assertThat(guard.checkUdp(query(CLIENT_COOKIE), CLIENT, start).rejection()).isPresent();
 
-        Query known = query(HexFormat.of().formatHex(given.data()));
-        assertThat(guard.judge(known, CLIENT, start).instead()).isEmpty();
+        Query withValidCookie = query(HexFormat.of().formatHex(issued.data()));
+        assertThat(guard.checkUdp(withValidCookie, CLIENT, start).rejection()).isEmpty();
 
-        InetAddress thief = address("198.51.100.101");
-        assertThat(guard.judge(known, thief, start).instead()).isPresent();
+        InetAddress otherClient = address("198.51.100.101");
+        assertThat(guard.checkUdp(withValidCookie, otherClient, start).rejection()).isPresent();
         now = now.plusSeconds(3601);
-        assertThat(guard.judge(known, CLIENT, start).instead()).isPresent();
+        assertThat(guard.checkUdp(withValidCookie, CLIENT, start).rejection()).isPresent();
     }
 
     @ParameterizedTest
     @CsvSource({"24", "2464c4abcf10c95701", "2464c4abcf10c957010000005cf79f"})
-    void whatIsNoCookieIsAFormatError(String cookie) {
+    void malformedCookieGetsFormerr(String cookie) {
         UdpGuard guard = guard(new UdpSettings(true, Optional.of(SECRET), 0));
 
-        assertThat(guard.judge(query(cookie), CLIENT, 0).instead())
+        assertThat(guard.checkUdp(query(cookie), CLIENT, 0).rejection())
                 .hasValueSatisfying(
                         reply -> assertThat(reply.code()).isEqualTo(ResponseCode.FORMERR));
     }
 
     @Test
-    void isOffByDefaultAndRefusesWrongSettings() {
+    void isOffByDefaultAndRejectsInvalidSettings() {
         assertThat(UdpGuard.of(UdpSettings.DEFAULT, services())).isEmpty();
         assertThatThrownBy(() -> new UdpSettings(true, Optional.of("secret"), 0))
                 .hasMessageContaining("32 hexadecimal digits");
@@ -116,8 +116,8 @@ class UdpGuardTest {
     }
 
     @Test
-    void theSecretMayStandInAFile(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("secret"), SECRET + "\n");
+    void readsSecretFromFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), SECRET + "\n");
         assertThat(UdpSettings.of(true, Optional.of(file), 5))
                 .isEqualTo(new UdpSettings(true, Optional.of(SECRET), 5));
 
@@ -131,8 +131,8 @@ class UdpGuardTest {
         return UdpGuard.of(settings, services()).orElseThrow();
     }
 
-    private Services services() {
-        return new Services(
+    private PluginServices services() {
+        return new PluginServices(
                 Optional::empty,
                 new ClientLocation.Outside(Optional.empty()),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
@@ -147,7 +147,7 @@ class UdpGuardTest {
         Query query = Query.of(DomainName.parse("example.com."), RecordType.A);
         return cookie.isEmpty()
                 ? query
-                : query.with(Optional.of(new Query.Edns(1232, 0, false, List.of(cookie(cookie)))));
+                : query.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(cookie(cookie)))));
     }
 
     private static EdnsOption cookie(String hex) {

@@ -1,6 +1,6 @@
 package dev.portolan.dns.server;
 
-import static dev.portolan.dns.fixture.StreamClient.query;
+import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +23,7 @@ class UdpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();
 
     @Test
-    void aListenerThatIsClosedAnswersWhatItHasTaken() throws Exception {
+    void closeWaitsForQueriesInFlight() throws Exception {
         UdpListener listener = listen(InetAddress.getLoopbackAddress());
         try (var client = new DatagramSocket()) {
             client.setSoTimeout(20_000);
@@ -32,8 +32,8 @@ class UdpListenerIT {
             client.send(new DatagramPacket(first, first.length));
             slow.awaitQueries(1);
             for (int id = 2; id < 100; id++) {
-                byte[] more = query(id, "a.quick.").toWire();
-                client.send(new DatagramPacket(more, more.length));
+                byte[] packet = query(id, "a.quick.").toWire();
+                client.send(new DatagramPacket(packet, packet.length));
             }
             Thread closing = Thread.startVirtualThread(listener::close);
             for (int id = 2; id < 100; id++) {
@@ -50,13 +50,13 @@ class UdpListenerIT {
  */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void anAnswerThatWaitedComesFromTheAddressThatWasAsked() throws Exception {
+    void asyncResponseComesFromQueriedAddress() throws Exception {
         try (UdpListener listener = listen(InetAddress.ofLiteral("0.0.0.0"));
                 var client = new DatagramSocket()) {
             client.setSoTimeout(20_000);
             client.connect(InetAddress.ofLiteral("127.0.0.7"), listener.address().getPort());
-            byte[] question = query(1, "a.slow.").toWire();
-            client.send(new DatagramPacket(question, question.length));
+            byte[] packet = query(1, "a.slow.").toWire();
+            client.send(new DatagramPacket(packet, packet.length));
             slow.awaitQueries(1);
             slow.release();
             assertThat(receive(client).getHeader().getID()).isEqualTo(1);
@@ -69,26 +69,26 @@ class UdpListenerIT {
                 var client = new DatagramSocket()) {
             client.setSoTimeout(20_000);
             client.connect(listener.address());
-            byte[] waiting = query(1, "a.slow.").toWire();
+            byte[] blocking = query(1, "a.slow.").toWire();
             byte[] quick = query(2, "a.quick.").toWire();
             for (int sent = 1; sent <= UdpListener.MAX_WAITING + 64; sent++) {
-                client.send(new DatagramPacket(waiting, waiting.length));
+                client.send(new DatagramPacket(blocking, blocking.length));
                 if (sent % 64 == 0) {
                     client.send(new DatagramPacket(quick, quick.length));
                     assertThat(receive(client).getHeader().getID()).isEqualTo(2);
                 }
             }
-            slow.awaitQueries(WaitingQueries.maxPerClient(UdpListener.MAX_WAITING));
+            slow.awaitQueries(BlockingQueryLimiter.maxPerClient(UdpListener.MAX_WAITING));
             slow.release();
         }
-        assertThat(slow.furtherQueries()).isZero();
+        assertThat(slow.unawaitedQueries()).isZero();
     }
 
     private UdpListener listen(InetAddress address) throws IOException {
         UdpListener listener =
                 UdpListener.open(
                         new InetSocketAddress(address, 0),
-                        new Endpoint.Answering(slow.responder(), new Encoders(), Optional.empty()));
+                        new PlainDnsListener.ListenerContext(slow.responder(), new EncoderPool(), Optional.empty()));
         listener.start();
         return listener;
     }

@@ -2,9 +2,9 @@ package dev.portolan.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.BlockTerms;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.ServerBlockOptions;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -26,56 +26,56 @@ class ZoneRouterTest {
     /**
  * A plugin that puts its name in every reply and in the request metadata.
  */
-    private record Named(String name) implements Plugin {
+    private record StubPlugin(String name) implements Plugin {
         @Override
-        public void describe(Request request) {
+        public void addMetadata(Request request) {
             request.metadata().put("test/" + name, () -> "known");
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
             return Reply.answer(name, List.of(), List.of());
         }
     }
 
-    private static ZoneRouter.Served block(
-            String name, List<DomainName> described, Optional<Predicate<Request>> view) {
-        return new ZoneRouter.Served(
-                new Block(List.of(new Named(name)), described, BlockTerms.DEFAULT), view);
+    private static ZoneRouter.Candidate block(
+            String name, List<DomainName> metadataZones, Optional<Predicate<Request>> view) {
+        return new ZoneRouter.Candidate(
+                new PluginChain(List.of(new StubPlugin(name)), metadataZones, ServerBlockOptions.DEFAULT), view);
     }
 
-    private static Optional<String> answering(ZoneRouter router, String name) {
+    private static Optional<String> answeringPlugin(ZoneRouter router, String name) {
         Query query = Query.of(DomainName.parse(name), RecordType.A);
-        return router.route(query, Requests.of(query).arrival())
-                .map(route -> route.block().serve(route.request()).source());
+        return router.route(query, DnsTestRequests.of(query).connectionInfo())
+                .map(route -> route.chain().serve(route.request()).source());
     }
 
     @Test
-    void theFirstBlockWhoseViewWantsTheQueryGetsIt() {
+    void routesToFirstBlockWithMatchingView() {
         var router =
                 new ZoneRouter(
                         "dns://:53",
                         Map.of(
                                 EXAMPLE,
                                 List.of(
-                                        block("a", List.of(), wants("a.example.org.")),
-                                        block("b", List.of(), wants("b.example.org."))),
+                                        block("a", List.of(), viewFor("a.example.org.")),
+                                        block("b", List.of(), viewFor("b.example.org."))),
                                 ORG,
                                 List.of(block("org", List.of(), Optional.empty()))));
 
-        assertThat(answering(router, "a.example.org.")).contains("a");
-        assertThat(answering(router, "b.example.org.")).contains("b");
-        assertThat(answering(router, "c.example.org.")).contains("org");
-        assertThat(answering(router, "example.net.")).isEmpty();
+        assertThat(answeringPlugin(router, "a.example.org.")).contains("a");
+        assertThat(answeringPlugin(router, "b.example.org.")).contains("b");
+        assertThat(answeringPlugin(router, "c.example.org.")).contains("org");
+        assertThat(answeringPlugin(router, "example.net.")).isEmpty();
     }
 
-    private static Optional<Predicate<Request>> wants(String name) {
+    private static Optional<Predicate<Request>> viewFor(String name) {
         return Optional.of(request -> request.query().name().equals(DomainName.parse(name)));
     }
 
     @Test
-    void aViewSeesWhatThePluginsOfItsBlockKnow() {
-        Optional<Predicate<Request>> knows =
+    void viewSeesMetadataOfItsBlock() {
+        Optional<Predicate<Request>> hasMetadata =
                 Optional.of(request -> request.metadata().get("test/first").isPresent());
         var router =
                 new ZoneRouter(
@@ -83,10 +83,10 @@ class ZoneRouterTest {
                         Map.of(
                                 ORG,
                                 List.of(
-                                        block("first", List.of(EXAMPLE), knows),
+                                        block("first", List.of(EXAMPLE), hasMetadata),
                                         block("second", List.of(), Optional.empty()))));
 
-        assertThat(answering(router, "www.example.org.")).contains("first");
-        assertThat(answering(router, "www.other.org.")).contains("second");
+        assertThat(answeringPlugin(router, "www.example.org.")).contains("first");
+        assertThat(answeringPlugin(router, "www.other.org.")).contains("second");
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.Test;
@@ -37,19 +37,19 @@ class UdpSocketIT {
     private static final InetSocketAddress ANY_PORT =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    private final byte[] packet = new byte[UdpSocket.MAX_PACKET];
+    private final byte[] packet = new byte[UdpSocket.MAX_PACKET_BYTES];
 
-    enum Kind {
+    enum SocketKind {
         BATCH {
             @Override
             UdpSocket open(InetSocketAddress address) throws IOException {
-                return new BatchSocket(BoundSocket.open(address));
+                return new BatchUdpSocket(LinuxUdpDescriptor.open(address));
             }
         },
         CHANNEL {
             @Override
             UdpSocket open(InetSocketAddress address) throws IOException {
-                return ChannelSocket.open(address);
+                return NioUdpSocket.open(address);
             }
         };
 
@@ -57,21 +57,21 @@ class UdpSocketIT {
     }
 
     @Test
-    void takesBatchesWhereTheMachineHasThem() throws IOException {
+    void usesBatchingOnLinux() throws IOException {
         try (UdpSocket socket = UdpSocket.open(ANY_PORT)) {
-            assertThat(socket).isInstanceOf(BatchSocket.class);
+            assertThat(socket).isInstanceOf(BatchUdpSocket.class);
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void eachPacketGetsItsOwnReply(Kind kind) throws IOException {
+    void eachPacketGetsItsOwnReply(SocketKind kind) throws IOException {
         try (UdpSocket socket = kind.open(ANY_PORT);
-                DatagramSocket one = client(socket.address());
-                DatagramSocket other = client(socket.address())) {
-            int packets = 3 * UdpSocket.BATCH / 2;
+                DatagramSocket first = client(socket.address());
+                DatagramSocket second = client(socket.address())) {
+            int packets = 3 * UdpSocket.BATCH_SIZE / 2;
             for (int i = 0; i < packets; i++) {
-                send(i % 2 == 0 ? one : other, "query " + i);
+                send(i % 2 == 0 ? first : second, "query " + i);
             }
             for (int answered = 0; answered < packets; ) {
                 int count = socket.receive(true);
@@ -87,13 +87,13 @@ class UdpSocketIT {
                 answered += count;
             }
             assertThat(socket.receive(false)).isZero();
-            Set<String> toOne = new HashSet<>();
-            Set<String> toOther = new HashSet<>();
+            Set<String> firstReplies = new HashSet<>();
+            Set<String> secondReplies = new HashSet<>();
             for (int i = 0; i < packets; i += 2) {
-                toOne.add(receive(one));
-                toOther.add(receive(other));
-                assertThat(toOne).contains("reply to query " + i);
-                assertThat(toOther).contains("reply to query " + (i + 1));
+                firstReplies.add(receive(first));
+                secondReplies.add(receive(second));
+                assertThat(firstReplies).contains("reply to query " + i);
+                assertThat(secondReplies).contains("reply to query " + (i + 1));
             }
         }
     }
@@ -103,18 +103,18 @@ class UdpSocketIT {
         "BATCH, 127.0.0.1, 127.0.0.1", "BATCH, 0.0.0.0, 127.0.0.1", "BATCH, ::, ::1",
         "BATCH, ::1, ::1", "CHANNEL, 0.0.0.0, 127.0.0.1", "CHANNEL, ::1, ::1",
     })
-    void knowsItsClientsAndSendsToThem(Kind kind, String address, String from) throws IOException {
-        InetAddress near = InetAddress.ofLiteral(from);
+    void reportsSenderAndSendsLargeReplies(SocketKind kind, String address, String from) throws IOException {
+        InetAddress localAddress = InetAddress.ofLiteral(from);
         try (UdpSocket socket = kind.open(new InetSocketAddress(address, 0));
                 DatagramSocket client =
-                        client(new InetSocketAddress(near, socket.address().getPort()))) {
+                        client(new InetSocketAddress(localAddress, socket.address().getPort()))) {
             send(client, "?");
             assertThat(socket.receive(true)).isOne();
             assertThat(socket.read(0, packet)).isOne();
             assertThat(socket.sender(0)).isEqualTo(client.getLocalSocketAddress());
 
             byte[] large = "x".repeat(20_000).getBytes(US_ASCII);
-            socket.send(large, large.length, socket.receiver(0), socket.sender(0));
+            socket.send(large, large.length, socket.localAddress(0), socket.sender(0));
             assertThat(receive(client)).hasSize(large.length);
             socket.reply(0, large, large.length);
             socket.flush();
@@ -133,20 +133,20 @@ class UdpSocketIT {
         "IPV4, 127.0.0.7",
         "IPV4, 127.0.0.1",
     })
-    void repliesComeFromTheAddressThatWasAsked(String family, String asked) throws IOException {
-        InetAddress near = InetAddress.ofLiteral(asked);
-        var everywhere = new InetSocketAddress("0.0.0.0", 0);
-        int number = family.equals("IPV4") ? SocketName.IPV4 : SocketName.IPV6;
-        try (UdpSocket socket = new BatchSocket(BoundSocket.open(everywhere, number));
+    void repliesComeFromQueriedAddress(String family, String destination) throws IOException {
+        InetAddress localAddress = InetAddress.ofLiteral(destination);
+        var wildcard = new InetSocketAddress("0.0.0.0", 0);
+        int addressFamily = family.equals("IPV4") ? SockaddrCodec.AF_INET : SockaddrCodec.AF_INET6;
+        try (UdpSocket socket = new BatchUdpSocket(LinuxUdpDescriptor.open(wildcard, addressFamily));
                 DatagramSocket client = new DatagramSocket()) {
             client.setSoTimeout(20_000);
-            client.connect(near, socket.address().getPort());
+            client.connect(localAddress, socket.address().getPort());
             for (int i = 0; i < 2; i++) {
                 send(client, "?");
                 assertThat(socket.receive(true)).isOne();
-                assertThat(socket.receiver(0)).isEqualTo(near);
+                assertThat(socket.localAddress(0)).isEqualTo(localAddress);
 
-                socket.send(new byte[] {'a'}, 1, socket.receiver(0), socket.sender(0));
+                socket.send(new byte[] {'a'}, 1, socket.localAddress(0), socket.sender(0));
                 assertThat(receive(client)).isEqualTo("a");
                 socket.reply(0, new byte[] {'b'}, 1);
                 socket.flush();
@@ -161,27 +161,27 @@ class UdpSocketIT {
  * Uses Ethernet's MTU of 1500 bytes.
  */
     @Test
-    void aReplyThatIsTooLargeForTheNetworkGoesInPieces() throws Exception {
-        assertThat(inOwnNetwork("ip link set lo mtu 1500 up", LargeReplies.class))
-                .isEqualTo(BatchSocket.class.getSimpleName() + ": 3000 1200 3000\n");
+    void fragmentsReplyLargerThanMtu() throws Exception {
+        assertThat(runInNetworkNamespace("ip link set lo mtu 1500 up", LargeReplies.class))
+                .isEqualTo(BatchUdpSocket.class.getSimpleName() + ": 3000 1200 3000\n");
     }
 
     /**
  * Needs a network namespace, because loopback normally has only one IPv6 address.
  */
     @Test
-    void repliesOverIpv6ComeFromTheAddressThatWasAsked() throws Exception {
+    void ipv6RepliesComeFromQueriedAddress() throws Exception {
         String addresses =
                 "ip link set lo up && ip addr add 2001:db8::1/128 dev lo"
                         + " && ip addr add 2001:db8::2/128 dev lo";
-        assertThat(inOwnNetwork(addresses, ReplyFromSecondAddress.class))
+        assertThat(runInNetworkNamespace(addresses, ReplyFromSecondAddress.class))
                 .isEqualTo("/2001:db8:0:0:0:0:0:2 was asked\nab\n");
     }
 
     /**
  * Runs a main class in a new network namespace and returns its output.
  */
-    private static String inOwnNetwork(String setUp, Class<?> program) throws Exception {
+    private static String runInNetworkNamespace(String setUp, Class<?> program) throws Exception {
         ExternalPrograms.require("bash");
         ExternalPrograms.require("ip");
 
@@ -189,7 +189,7 @@ class UdpSocketIT {
                 .as("a network namespace requires root")
                 .isEqualTo("root");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return Tool.run(
+        return DnsTools.run(
                 "unshare",
                 "--net",
                 "bash",
@@ -215,8 +215,8 @@ class UdpSocketIT {
                 client.connect(new InetSocketAddress("2001:db8::2", socket.address().getPort()));
                 send(client, "?");
                 socket.receive(true);
-                System.out.println(socket.receiver(0) + " was asked");
-                socket.send(new byte[] {'a'}, 1, socket.receiver(0), socket.sender(0));
+                System.out.println(socket.localAddress(0) + " was asked");
+                socket.send(new byte[] {'a'}, 1, socket.localAddress(0), socket.sender(0));
                 socket.reply(0, new byte[] {'b'}, 1);
                 socket.flush();
                 System.out.println(receive(client) + receive(client));
@@ -258,20 +258,20 @@ class UdpSocketIT {
 
     @ParameterizedTest
     @EnumSource
-    void takesTheFirstPartOfALongPacket(Kind kind) throws IOException {
+    void truncatesOversizedPacket(SocketKind kind) throws IOException {
         try (UdpSocket socket = kind.open(ANY_PORT);
                 DatagramSocket client = client(socket.address())) {
-            send(client, "y".repeat(UdpSocket.MAX_PACKET + 1));
+            send(client, "y".repeat(UdpSocket.MAX_PACKET_BYTES + 1));
             assertThat(socket.receive(true)).isOne();
-            assertThat(socket.read(0, packet)).isEqualTo(UdpSocket.MAX_PACKET);
+            assertThat(socket.read(0, packet)).isEqualTo(UdpSocket.MAX_PACKET_BYTES);
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void closingWakesWhoWaits(Kind kind) throws Exception {
+    void closeWakesBlockedReceiver(SocketKind kind) throws Exception {
         UdpSocket socket = kind.open(ANY_PORT);
-        AtomicReference<Throwable> seen = new AtomicReference<>(new AssertionError("receive did not throw"));
+        AtomicReference<Throwable> failure = new AtomicReference<>(new AssertionError("receive did not throw"));
         Thread reader =
                 Thread.ofPlatform()
                         .daemon()
@@ -279,14 +279,14 @@ class UdpSocketIT {
                             try {
                                 socket.receive(true);
                             } catch (IOException e) {
-                                seen.set(e);
+                                failure.set(e);
                             }
                         });
         Thread.sleep(50); // Lets the reader block first; either order must work.
         socket.close();
         reader.join();
 
-        assertThat(seen.get()).isInstanceOf(ClosedChannelException.class);
+        assertThat(failure.get()).isInstanceOf(ClosedChannelException.class);
         assertThatThrownBy(() -> socket.send(new byte[1], 1, ANY_PORT.getAddress(), ANY_PORT))
                 .isInstanceOf(ClosedChannelException.class);
         socket.close();
@@ -294,7 +294,7 @@ class UdpSocketIT {
 
     @ParameterizedTest
     @EnumSource
-    void saysWhyAnAddressCannotBeBound(Kind kind) {
+    void bindErrorIncludesReason(SocketKind kind) {
         assertThatThrownBy(() -> kind.open(new InetSocketAddress("192.0.2.1", 0)).close())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("Cannot assign requested address");
@@ -302,7 +302,7 @@ class UdpSocketIT {
 
     @ParameterizedTest
     @EnumSource
-    void severalMayShareAnAddress(Kind kind) throws IOException {
+    void socketsCanShareAddress(SocketKind kind) throws IOException {
         try (UdpSocket socket = kind.open(ANY_PORT);
                 UdpSocket another = kind.open(socket.address())) {
             assertThat(another.address()).isEqualTo(socket.address());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.plugin.IpLiteral;
 
@@ -22,28 +22,28 @@ import java.util.stream.Stream;
 /**
  * Checks joining names, trimming zones and parsing reverse names against CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class NameConformanceTest {
     private static final Set<String> KINDS = Set.of("name-join", "trim-zone", "reverse-name");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
-        return Cases.select("dns-cases.json", node -> KINDS.contains(node.path("kind").asText()))
+        return ConformanceCases.select("dns-cases.json", node -> KINDS.contains(node.path("kind").asText()))
                 .stream();
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void doesWhatTheTableSays(JsonNode given) {
-        JsonNode row = given.path("fields");
-        switch (given.path("kind").asText()) {
-            case "name-join" -> join(row);
-            case "trim-zone" -> trim(row);
+    void matchesCoreDnsTestTable(JsonNode testCase) {
+        JsonNode row = testCase.path("fields");
+        switch (testCase.path("kind").asText()) {
+            case "name-join" -> checkJoin(row);
+            case "trim-zone" -> checkTrimZone(row);
             default -> {
                 if (row.has("reverseName")) {
-                    address(row);
+                    checkReverseAddress(row);
                 } else {
-                    tree(row);
+                    checkReverseFamily(row);
                 }
             }
         }
@@ -52,10 +52,10 @@ class NameConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("names", PASSED.get(), 0);
+        ConformanceCases.report("names", PASSED.get(), 0);
     }
 
-    private static void join(JsonNode row) {
+    private static void checkJoin(JsonNode row) {
         List<String> labels = new ArrayList<>();
         row.path("in").forEach(label -> labels.add(label.asText()));
         DomainName name = DomainName.parse(labels.removeLast());
@@ -66,7 +66,7 @@ class NameConformanceTest {
         assertThat(name).hasToString(row.path("out").asText());
     }
 
-    private static void trim(JsonNode row) {
+    private static void checkTrimZone(JsonNode row) {
         DomainName name = DomainName.parse(row.path("qname").asText());
         DomainName zone = DomainName.parse(row.path("zone").asText());
         if (row.path("err").isNull()) {
@@ -77,20 +77,20 @@ class NameConformanceTest {
         }
     }
 
-    private static void address(JsonNode row) {
-        String found;
+    private static void checkReverseAddress(JsonNode row) {
+        String actual;
         try {
-            found =
+            actual =
                     ReverseZones.addressOf(DomainName.parse(row.path("reverseName").asText()))
-                            .map(IpLiteral::text)
+                            .map(IpLiteral::format)
                             .orElse("");
         } catch (IllegalArgumentException e) {
-            found = "";
+            actual = "";
         }
-        assertThat(found).isEqualTo(row.path("expectedAddress").asText());
+        assertThat(actual).isEqualTo(row.path("expectedAddress").asText());
     }
 
-    private static void tree(JsonNode row) {
+    private static void checkReverseFamily(JsonNode row) {
         DomainName name = DomainName.parse(row.path("name").asText());
         int family =
                 name.isWithin(DomainName.parse("in-addr.arpa."))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResponseCode;
@@ -20,25 +20,25 @@ import java.util.List;
 /**
  * Checks DNAME substitution and alias loops against CoreDNS's test tables.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class AliasConformanceTest {
     static List<JsonNode> substitutions() {
-        return Cases.select(
+        return ConformanceCases.select(
                 "dns-cases.json", json -> json.path("kind").asText().equals("dname-substitution"));
     }
 
     static List<JsonNode> loops() {
-        return Cases.select(
+        return ConformanceCases.select(
                 "dns-cases.json", json -> json.path("kind").asText().equals("file-loop"));
     }
 
     @ParameterizedTest
     @MethodSource("substitutions")
-    void putsTheTargetInThePlaceOfTheOwner(JsonNode json) {
+    void dnameReplacesOwnerWithTarget(JsonNode json) {
         JsonNode fields = json.path("fields");
 
         assertThat(
-                        Substitution.apply(
+                        DnameSubstitution.apply(
                                         name(fields, "qname"),
                                         name(fields, "owner"),
                                         name(fields, "target"))
@@ -49,9 +49,9 @@ class AliasConformanceTest {
 
     @ParameterizedTest
     @MethodSource("loops")
-    void aliasesThatGoRoundFail(JsonNode json) throws IOException {
+    void handlesAliasLoopsLikeCoreDns(JsonNode json) throws IOException {
         String text =
-                Cases.read("dns-fixtures.json")
+                ConformanceCases.read("dns-fixtures.json")
                         .path("fixtures")
                         .path("test.loopDB")
                         .path("data")

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 class BadZoneFileTest {
     private static final String SOA = "@ 60 IN SOA ns hostmaster 1 2 3 4 5\n";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @ParameterizedTest
     @CsvSource(
@@ -41,15 +41,15 @@ class BadZoneFileTest {
                     $GENERATE 1-x a$ A 10.0.0.$       | zone:2: Invalid $GENERATE range specifier: 1-x
                     $INCLUDE zone                     | zone: $INCLUDE leads back to a file that includes it
                     """)
-    void saysWhereAndWhat(String line, String told) throws IOException {
+    void errorIncludesFileLineAndReason(String line, String expectedMessage) throws IOException {
         assertThatThrownBy(() -> read(SOA + line + "\n"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(told);
+                .hasMessageContaining(expectedMessage);
     }
 
     @ParameterizedTest
     @CsvSource({"''", "www 60 IN A 192.0.2.1"})
-    void aZoneNeedsItsSoaRecord(String text) {
+    void rejectsZoneWithoutSoa(String text) {
         assertThatThrownBy(() -> read(text + "\n"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("zone: no SOA record for example.org.");
@@ -57,6 +57,6 @@ class BadZoneFileTest {
 
     private void read(String text) throws IOException {
         ZoneFile.read(
-                Files.writeString(folder.resolve("zone"), text), DomainName.parse("example.org."));
+                Files.writeString(directory.resolve("zone"), text), DomainName.parse("example.org."));
     }
 }

@@ -26,8 +26,8 @@ class ZoneChangeTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
 
     @Test
-    void whatHasChangedComesBetweenTheSoaRecordsOfItsVersions() throws IOException {
-        Zone third = zone(3, 1, 2, 4, 5, 6, 7, 8, 9).after(second().after(first()));
+    void ixfrDelimitsChangesWithSoaRecords() throws IOException {
+        Zone third = zone(3, 1, 2, 4, 5, 6, 7, 8, 9).withHistoryFrom(second().withHistoryFrom(first()));
 
         assertThat(third.changesSince(1).orElseThrow().stream().map(ZoneChangeTest::text))
                 .containsExactly("=3", "=1", "10.0.0.3", "=2", "=2", "=3", "10.0.0.9", "=3");
@@ -37,35 +37,35 @@ class ZoneChangeTest {
     }
 
     @Test
-    void aSerialThatDoesNotRiseEndsTheHistory() throws IOException {
-        Zone second = second().after(first());
+    void clearsHistoryIfSerialDoesNotIncrease() throws IOException {
+        Zone second = second().withHistoryFrom(first());
 
-        assertThat(zone(1, 1, 2, 3, 4, 5).after(second).changesSince(2)).isEmpty();
-        assertThat(zone(2, 1, 2, 3, 4, 5).after(second).changesSince(1)).isEmpty();
+        assertThat(zone(1, 1, 2, 3, 4, 5).withHistoryFrom(second).changesSince(2)).isEmpty();
+        assertThat(zone(2, 1, 2, 3, 4, 5).withHistoryFrom(second).changesSince(1)).isEmpty();
     }
 
     @Test
-    void changesThatAreLongerThanTheZoneAreForgotten() throws IOException {
-        assertThat(zone(2, 11, 12, 13, 14, 15, 16, 17, 18).after(first()).changesSince(1))
+    void dropsChangesLargerThanZone() throws IOException {
+        assertThat(zone(2, 11, 12, 13, 14, 15, 16, 17, 18).withHistoryFrom(first()).changesSince(1))
                 .isEmpty();
     }
 
     @Test
-    void aChangeOfAnotherVersionIsRefused() throws IOException {
+    void rejectsChangeBasedOnAnotherVersion() throws IOException {
         var change = ZoneChange.between(first(), second());
-        var other = ZoneChange.between(zone(1, 20), zone(2, 21));
+        var unrelated = ZoneChange.between(zone(1, 20), zone(2, 21));
 
         assertThatThrownBy(() -> second().with(List.of(change)))
                 .isInstanceOf(ZoneException.class)
                 .hasMessageContaining("version 1");
-        assertThatThrownBy(() -> first().with(List.of(other)))
+        assertThatThrownBy(() -> first().with(List.of(unrelated)))
                 .isInstanceOf(ZoneException.class)
                 .hasMessageContaining("not in the zone");
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void changesLeadFromEachKnownVersionToTheNewest(long seed) throws IOException {
+    void applyingChangesUpdatesAnyVersionToLatest(long seed) throws IOException {
         var random = new SplittableRandom(seed);
         List<Zone> versions = new ArrayList<>();
         List<ZoneChange> changes = new ArrayList<>();
@@ -74,7 +74,7 @@ class ZoneChangeTest {
             Zone next = zone(serial, hosts);
             if (!versions.isEmpty()) {
                 changes.add(ZoneChange.between(versions.getLast(), next));
-                next = next.after(versions.getLast());
+                next = next.withHistoryFrom(versions.getLast());
             }
             versions.add(next);
         }
@@ -82,8 +82,8 @@ class ZoneChangeTest {
         Zone newest = versions.getLast();
         assertThat(newest.changesSince(19)).isPresent();
         for (int i = 0; i < versions.size(); i++) {
-            Zone copied = versions.get(i).with(changes.subList(i, changes.size()));
-            assertThat(records(copied)).isEqualTo(records(newest));
+            Zone updated = versions.get(i).with(changes.subList(i, changes.size()));
+            assertThat(records(updated)).isEqualTo(records(newest));
         }
     }
 
@@ -104,7 +104,7 @@ class ZoneChangeTest {
     }
 
     private static Set<ResourceRecord> records(Zone zone) {
-        return new HashSet<>(zone.transfer());
+        return new HashSet<>(zone.axfrRecords());
     }
 
     private static String text(ResourceRecord record) {

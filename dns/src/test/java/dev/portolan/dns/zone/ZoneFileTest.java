@@ -17,11 +17,11 @@ import java.nio.file.Path;
 class ZoneFileTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void understandsWhatMasterFilesHave() throws IOException {
-        Files.writeString(folder.resolve("db.hosts"), "printer A 192.0.2.9\n");
+    void parsesDirectivesAndMultilineRecords() throws IOException {
+        Files.writeString(directory.resolve("db.hosts"), "printer A 192.0.2.9\n");
         Path file =
                 write(
                         """
@@ -41,7 +41,7 @@ class ZoneFileTest {
 
         assertThat(zone.timers())
                 .isEqualTo(new Zone.Timers(2026010100, 14400, 3600, 604800, 14400));
-        assertThat(zone.transfer())
+        assertThat(zone.axfrRecords())
                 .extracting(ResourceRecord::toString)
                 .contains(
                         "node3.example.org.\t3600\tIN\tA\t10.0.0.3",
@@ -51,7 +51,7 @@ class ZoneFileTest {
     }
 
     @Test
-    void namesFileAndLineOfWhatIsWrong() throws IOException {
+    void errorIncludesFileAndLine() throws IOException {
         Path file =
                 write(
                         """
@@ -65,7 +65,7 @@ class ZoneFileTest {
     }
 
     @Test
-    void oneFileServesForSeveralZones() throws IOException {
+    void relativeNamesUseGivenOrigin() throws IOException {
         Path file = write("@ 60 SOA ns hostmaster 1 2 3 4 5\nwww 60 A 192.0.2.1\n");
         DomainName other = DomainName.parse("example.net.");
 
@@ -77,6 +77,6 @@ class ZoneFileTest {
     }
 
     private Path write(String text) throws IOException {
-        return Files.writeString(folder.resolve("db.example.org"), text);
+        return Files.writeString(directory.resolve("db.example.org"), text);
     }
 }

@@ -59,8 +59,8 @@ class ZoneTest {
         "x.sub,      A,  NOERROR,  ''",
         "sub,        DS, NOERROR,  ''",
     })
-    void answers(String name, String type, String code, String types) {
-        ZoneAnswer answer = ask(name + ".example.org.", Type.value(type));
+    void returnsExpectedRcodeAndRecordTypes(String name, String type, String code, String types) {
+        ZoneAnswer answer = lookup(name + ".example.org.", Type.value(type));
 
         assertThat(ResponseCode.name(answer.code())).isEqualTo(code);
         assertThat(
@@ -84,10 +84,10 @@ class ZoneTest {
         "cyc.example.com.,  example.com.,   c.example.com., cyc.c.example.com.",
         "shortloop.x.x.,    x.,             .,              shortloop.x.",
     })
-    void aDnameReplacesTheEndOfNamesBelowIt(
+    void dnameReplacesSuffixOfSubdomains(
             String name, String owner, String target, String result) {
         assertThat(
-                        Substitution.apply(
+                        DnameSubstitution.apply(
                                         DomainName.parse(name),
                                         DomainName.parse(owner),
                                         DomainName.parse(target))
@@ -102,7 +102,7 @@ class ZoneTest {
         for (int i = 0; i < 50; i++) {
             text.append("s%d SVCB 0 s%d\n".formatted(i, i + 1));
         }
-        var lookup = new ZoneLookup(zone(text.toString()), RecordType.SVCB, false, Rules.RFC);
+        var lookup = new ZoneLookup(zone(text.toString()), RecordType.SVCB, false, AnswerRules.RFC);
         assertThat(lookup.answer(DomainName.parse("s0.example.org.")).additional()).hasSize(8);
     }
 
@@ -117,43 +117,43 @@ class ZoneTest {
     }
 
     @Test
-    void anAliasOfAnotherZonesNameSaysWhereItLeads() {
-        ZoneAnswer answer = ask("out.example.org.", RecordType.A);
+    void reportsCnameTargetOutsideZone() {
+        ZoneAnswer answer = lookup("out.example.org.", RecordType.A);
 
-        assertThat(answer.leadsTo()).contains(DomainName.parse("www.example.com."));
+        assertThat(answer.externalTarget()).contains(DomainName.parse("www.example.com."));
     }
 
     @Test
-    void theCaseOfTheQuestionIsThatOfTheAnswer() {
-        assertThat(ask("WWW.Example.ORG.", RecordType.A).answers())
+    void preservesCaseOfQueryName() {
+        assertThat(lookup("WWW.Example.ORG.", RecordType.A).answers())
                 .extracting(record -> record.owner().toString())
                 .containsExactly("WWW.Example.ORG.");
-        assertThat(ask("X.wild.EXAMPLE.org.", RecordType.A).answers())
+        assertThat(lookup("X.wild.EXAMPLE.org.", RecordType.A).answers())
                 .extracting(record -> record.owner().toString())
                 .containsExactly("X.wild.EXAMPLE.org.");
     }
 
     @Test
-    void thatThereIsNothingIsKeptAsLongAsTheSoaSays() {
-        assertThat(ask("missing.example.org.", RecordType.A).authority())
+    void negativeTtlIsCappedBySoaMinimum() {
+        assertThat(lookup("missing.example.org.", RecordType.A).authority())
                 .extracting(ResourceRecord::ttl)
                 .containsExactly(60L);
-        assertThat(ask("example.org.", RecordType.SOA).answers())
+        assertThat(lookup("example.org.", RecordType.SOA).answers())
                 .extracting(ResourceRecord::ttl)
                 .containsExactly(600L);
     }
 
     @Test
     void onlyNamesWithoutRecordsAreUnknown() {
-        assertThat(ask("missing.example.org.", RecordType.A).isUnknown()).isTrue();
-        assertThat(ask("wild.example.org.", RecordType.A).isUnknown()).isTrue();
-        assertThat(ask("www.example.org.", RecordType.MX).isUnknown()).isFalse();
-        assertThat(ask("b.old.example.org.", RecordType.A).isUnknown()).isFalse();
+        assertThat(lookup("missing.example.org.", RecordType.A).isUnknownName()).isTrue();
+        assertThat(lookup("wild.example.org.", RecordType.A).isUnknownName()).isTrue();
+        assertThat(lookup("www.example.org.", RecordType.MX).isUnknownName()).isFalse();
+        assertThat(lookup("b.old.example.org.", RecordType.A).isUnknownName()).isFalse();
     }
 
     @Test
     void aTransferBeginsAndEndsWithTheSoa() {
-        List<ResourceRecord> records = zone.transfer();
+        List<ResourceRecord> records = zone.axfrRecords();
 
         assertThat(records).hasSize(zone.size() + 1);
         assertThat(records.getFirst().type()).isEqualTo(RecordType.SOA);
@@ -164,7 +164,7 @@ class ZoneTest {
 
     @ParameterizedTest
     @CsvSource({"7, 6, true", "7, 7, false", "7, 8, false", "1, 4294967295, true"})
-    void serialsGoRound(long serial, long other, boolean isNewer) {
+    void serialComparisonWrapsAround(long serial, long other, boolean isNewer) {
         var timers = new Zone.Timers(serial, 0, 0, 0, 0);
 
         assertThat(timers.isNewerThan(other)).isEqualTo(isNewer);
@@ -172,7 +172,7 @@ class ZoneTest {
     }
 
     @Test
-    void whatCannotBeServedIsRefused() {
+    void rejectsMissingSoaAndUnusableNsec3Chain() {
         assertThatThrownBy(() -> ZoneFile.parse("www 60 A 192.0.2.1\n", ORIGIN))
                 .isInstanceOf(ZoneException.class)
                 .hasMessage("no SOA record for example.org.");
@@ -186,7 +186,7 @@ class ZoneTest {
                 .hasMessageContaining("none matches an NSEC3PARAM record");
     }
 
-    private ZoneAnswer ask(String name, int type) {
+    private ZoneAnswer lookup(String name, int type) {
         return zone.lookup(DomainName.parse(name), type, false);
     }
 

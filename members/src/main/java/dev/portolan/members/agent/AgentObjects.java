@@ -39,7 +39,7 @@ public final class AgentObjects {
     /** An {@link dev.portolan.model.cluster.AgentStatus} as JSON. */
     public static final String STATUS_KEY = "agent.json";
 
-    /** A JSON list of {@link Peer}. */
+    /** A JSON list of {@link LatencyPeer}. */
     public static final String PEERS_KEY = "peers.json";
 
     private AgentObjects() {}

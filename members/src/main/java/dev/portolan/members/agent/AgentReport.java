@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record AgentReport(
         List<LatencySample> latency, List<ClusterName> unreachable, Optional<AgentStatus> agent) {
-    public static final AgentReport NOTHING = new AgentReport(List.of(), List.of());
+    public static final AgentReport EMPTY = new AgentReport(List.of(), List.of());
 
     public AgentReport {
         latency = List.copyOf(latency);

@@ -1,7 +1,7 @@
 package dev.portolan.members.agent;
 
 import dev.portolan.members.connect.FailureLog;
-import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
@@ -70,11 +70,11 @@ public final class AgentSelfCheck {
     private String dnsError() throws InterruptedException {
         try {
             List<String> records =
-                    Futures.await(resolver.resolveTXT(VERSION_RECORD), QUERY_TIMEOUT);
+                    VertxFutures.await(resolver.resolveTXT(VERSION_RECORD), QUERY_TIMEOUT);
             return records.isEmpty() ? "the cluster DNS has no record " + VERSION_RECORD : "";
         } catch (IOException e) {
-            return e.getCause() instanceof DnsException refused
-                    ? "the cluster DNS answers " + refused.code().name() + " for " + VERSION_RECORD
+            return e.getCause() instanceof DnsException dnsFailure
+                    ? "the cluster DNS answers " + dnsFailure.code().name() + " for " + VERSION_RECORD
                     : "the cluster DNS does not answer for " + VERSION_RECORD;
         }
     }

@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@link AgentApi} that uses the Kubernetes API of the agent's own member cluster.
+ * The {@link MemberAgentApi} that uses the Kubernetes API of the agent's own member cluster.
  */
-public final class KubernetesAgentApi implements AgentApi {
+public final class KubernetesAgentApi implements MemberAgentApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesAgentApi.class);
     private static final String FIELD_MANAGER = "portolan-agent";
     private static final int LEASE_SECONDS = 30;
@@ -41,35 +41,35 @@ public final class KubernetesAgentApi implements AgentApi {
 
     @Override
     public void renewHeartbeat(Instant now) {
-        ObjectNode lease = object("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
+        ObjectNode lease = newObject("coordination.k8s.io/v1", "Lease", AgentObjects.HEARTBEAT);
         lease.withObject("/spec")
                 .put("holderIdentity", "portolan-agent")
                 .put("leaseDurationSeconds", LEASE_SECONDS)
-                .put("renewTime", micros(now));
+                .put("renewTime", formatMicroTime(now));
         apply("apis/coordination.k8s.io/v1", AgentObjects.HEARTBEAT, lease, FIELD_MANAGER);
     }
 
     @Override
-    public List<Peer> readPeers() {
-        MemberApi.Answer answer =
+    public List<LatencyPeer> readPeers() {
+        MemberApi.Response response =
                 connection
                         .api()
-                        .get(path("api/v1", AgentObjects.PEERS) + "/" + AgentObjects.PEERS.name());
-        if (answer.code() == 404) {
+                        .get(collectionPath("api/v1", AgentObjects.PEERS) + "/" + AgentObjects.PEERS.name());
+        if (response.code() == 404) {
             return List.of();
         }
-        connection.api().require("read " + AgentObjects.PEERS, answer);
-        return parsePeers(answer.body().text("data", AgentObjects.PEERS_KEY), self);
+        connection.api().requireSuccess("read " + AgentObjects.PEERS, response);
+        return parsePeers(response.body().text("data", AgentObjects.PEERS_KEY), self);
     }
 
     /**
  * Parses {@code peers.json} and omits {@code self}. Parsing stops at the first invalid entry.
  */
-    static List<Peer> parsePeers(String json, ClusterName self) {
-        List<Peer> peers = new ArrayList<>();
+    static List<LatencyPeer> parsePeers(String json, ClusterName self) {
+        List<LatencyPeer> peers = new ArrayList<>();
         try {
             for (JsonNode entry : Json.mapper().readTree(json.isEmpty() ? "[]" : json)) {
-                Peer peer = Json.read(entry, Peer.class);
+                LatencyPeer peer = Json.read(entry, LatencyPeer.class);
                 if (!peer.name().equals(self)) {
                     peers.add(peer);
                 }
@@ -82,7 +82,7 @@ public final class KubernetesAgentApi implements AgentApi {
 
     @Override
     public void writeReport(AgentReport report) {
-        ObjectNode object = object("v1", "ConfigMap", AgentObjects.REPORT);
+        ObjectNode object = newObject("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data")
                 .put(AgentObjects.LATENCY_KEY, Json.array(report.latency()).toString())
                 .put(AgentObjects.UNREACHABLE_KEY, Json.array(report.unreachable()).toString());
@@ -93,29 +93,29 @@ public final class KubernetesAgentApi implements AgentApi {
  * Writes the status under a separate field manager, so that the apply does not remove the probe results.
  */
     void writeStatus(AgentStatus status) {
-        ObjectNode object = object("v1", "ConfigMap", AgentObjects.REPORT);
+        ObjectNode object = newObject("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
         apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER + "-status");
     }
 
     /** Reads the node port of the agent's Service; 0 if it has none. */
     int readNodePort() {
-        MemberApi.Answer answer =
+        MemberApi.Response response =
                 connection
                         .api()
                         .get(
-                                path("api/v1", AgentObjects.SERVICE)
+                                collectionPath("api/v1", AgentObjects.SERVICE)
                                         + "/"
                                         + AgentObjects.SERVICE.name());
-        connection.api().require("read " + AgentObjects.SERVICE, answer);
-        return answer.body().at("spec", "ports").path(0).path("nodePort").asInt();
+        connection.api().requireSuccess("read " + AgentObjects.SERVICE, response);
+        return response.body().at("spec", "ports").path(0).path("nodePort").asInt();
     }
 
-    private void apply(String prefix, ResourceKey key, ObjectNode object, String manager) {
-        String path = path(prefix, key) + "/" + key.name() + "?force=true&fieldManager=" + manager;
+    private void apply(String prefix, ResourceKey key, ObjectNode object, String fieldManager) {
+        String path = collectionPath(prefix, key) + "/" + key.name() + "?force=true&fieldManager=" + fieldManager;
         connection
                 .api()
-                .require(
+                .requireSuccess(
                         "write " + key,
                         connection
                                 .api()
@@ -123,14 +123,14 @@ public final class KubernetesAgentApi implements AgentApi {
                                         "PATCH",
                                         path,
                                         "application/apply-patch+yaml",
-                                        Document.owning(object)));
+                                        Document.wrap(object)));
     }
 
-    private static String path(String prefix, ResourceKey key) {
+    private static String collectionPath(String prefix, ResourceKey key) {
         return prefix + "/namespaces/" + key.namespace() + "/" + key.type().plural();
     }
 
-    private static ObjectNode object(String apiVersion, String kind, ResourceKey key) {
+    private static ObjectNode newObject(String apiVersion, String kind, ResourceKey key) {
         ObjectNode object =
                 Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
         object.withObject("/metadata")
@@ -142,7 +142,7 @@ public final class KubernetesAgentApi implements AgentApi {
     /**
  * Formats a Kubernetes MicroTime, which always has six fractional digits.
  */
-    private static String micros(Instant now) {
+    private static String formatMicroTime(Instant now) {
         Instant micros = now.truncatedTo(ChronoUnit.MICROS);
         return java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'")
                 .withZone(java.time.ZoneOffset.UTC)

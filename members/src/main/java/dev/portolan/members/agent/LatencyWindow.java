@@ -11,16 +11,16 @@ import java.util.Optional;
 /**
  * A sliding window of round-trip times to one peer. Percentiles use the nearest-rank method, so they are always measured values. Immutable.
  * @param capacity the maximum number of samples
- * @param millis the round-trip times, oldest first
- * @param newest the time of the latest measurement
+ * @param samplesMillis the round-trip times, oldest first
+ * @param lastMeasuredAt the time of the latest measurement
  */
-public record LatencyWindow(int capacity, List<Double> millis, Optional<Instant> newest) {
+public record LatencyWindow(int capacity, List<Double> samplesMillis, Optional<Instant> lastMeasuredAt) {
     public LatencyWindow {
         if (capacity < 1) {
             throw new IllegalArgumentException(
                     "latency window capacity must be at least 1, not " + capacity);
         }
-        millis = List.copyOf(millis);
+        samplesMillis = List.copyOf(samplesMillis);
     }
 
     public static LatencyWindow empty(int capacity) {
@@ -34,24 +34,24 @@ public record LatencyWindow(int capacity, List<Double> millis, Optional<Instant>
         if (!Double.isFinite(roundTripMillis) || roundTripMillis < 0) {
             return this;
         }
-        List<Double> kept =
+        List<Double> samples =
                 new ArrayList<>(
-                        millis.size() < capacity ? millis : millis.subList(1, millis.size()));
-        kept.add(roundTripMillis);
-        return new LatencyWindow(capacity, kept, Optional.of(at));
+                        samplesMillis.size() < capacity ? samplesMillis : samplesMillis.subList(1, samplesMillis.size()));
+        samples.add(roundTripMillis);
+        return new LatencyWindow(capacity, samples, Optional.of(at));
     }
 
     /**
  * Returns the median and the 99th percentile, or empty if the window has no samples.
  */
     public Optional<LatencySample> sample(ClusterName to) {
-        return newest.map(
-                at -> new LatencySample(to, percentile(0.50), percentile(0.99), millis.size(), at));
+        return lastMeasuredAt.map(
+                at -> new LatencySample(to, percentile(0.50), percentile(0.99), samplesMillis.size(), at));
     }
 
-    private double percentile(double share) {
-        List<Double> sorted = millis.stream().sorted().toList();
-        int rank = (int) Math.ceil(share * sorted.size());
+    private double percentile(double quantile) {
+        List<Double> sorted = samplesMillis.stream().sorted().toList();
+        int rank = (int) Math.ceil(quantile * sorted.size());
         return Math.round(sorted.get(Math.max(0, rank - 1)) * 1000) / 1000.0;
     }
 }

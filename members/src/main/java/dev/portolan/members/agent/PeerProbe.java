@@ -49,7 +49,7 @@ public final class PeerProbe {
     }
 
     /** Starts a probe. The result never fails, and completes within twice the timeout. */
-    Future<AgentStep.Input> measure(Peer peer) {
+    Future<AgentStateMachine.Input> measure(LatencyPeer peer) {
         var target =
                 new RequestOptions()
                         .setHost(peer.address())
@@ -58,19 +58,19 @@ public final class PeerProbe {
                         .putHeader("User-Agent", "portolan-agent");
         return http.request(target)
                 .compose(this::roundTripMillis)
-                .<AgentStep.Input>map(millis -> new AgentStep.Measured(peer.name(), millis))
-                .otherwise(failure -> failed(peer, failure));
+                .<AgentStateMachine.Input>map(millis -> new AgentStateMachine.ProbeSucceeded(peer.name(), millis))
+                .otherwise(failure -> classifyFailure(peer, failure));
     }
 
     private Future<Double> roundTripMillis(HttpClientRequest request) {
         long sentNanos = System.nanoTime();
-        request.exceptionHandler(PeerProbe::logBroken)
+        request.exceptionHandler(PeerProbe::logConnectionError)
                 .connection()
-                .exceptionHandler(PeerProbe::logBroken);
+                .exceptionHandler(PeerProbe::logConnectionError);
         return request.send()
                 .compose(response -> {
                     double millis = (System.nanoTime() - sentNanos) / 1e6;
-                    return response.exceptionHandler(PeerProbe::logBroken).end().map(millis);
+                    return response.exceptionHandler(PeerProbe::logConnectionError).end().map(millis);
                 })
                 .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .onFailure(_ -> request.connection().close());
@@ -79,17 +79,17 @@ public final class PeerProbe {
     /**
  * Treats a connection that an agent's node refuses as inconclusive. This happens while the agent restarts, and must not move traffic.
  */
-    private static AgentStep.Input failed(Peer peer, Throwable failure) {
+    private static AgentStateMachine.Input classifyFailure(LatencyPeer peer, Throwable failure) {
         LOG.debug("event=probe-failed peer={} reason=\"{}\"", peer.name(), failure.getMessage());
         boolean refused =
                 failure instanceof ConnectException
                         && !(failure instanceof ConnectTimeoutException);
         return peer.agent() && refused
-                ? new AgentStep.ProbeInconclusive(peer.name())
-                : new AgentStep.ProbeFailed(peer.name());
+                ? new AgentStateMachine.ProbeInconclusive(peer.name())
+                : new AgentStateMachine.ProbeFailed(peer.name());
     }
 
-    private static void logBroken(Throwable failure) {
+    private static void logConnectionError(Throwable failure) {
         LOG.debug("event=probe-connection-broken reason=\"{}\"", failure.getMessage());
     }
 }

@@ -1,8 +1,8 @@
 package dev.portolan.members.apply;
 
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 
 import java.util.Optional;
@@ -10,18 +10,18 @@ import java.util.Set;
 
 /**
  * Decides whether an apply may overwrite an existing object in a member cluster, based on its owner and revision. Pure.
- * @param adopting whether the MemberCluster allows adopting objects of other federations
+ * @param adoptionAllowed whether the MemberCluster allows adopting objects of other federations
  */
-record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConnection.Guard {
-    private static final String TAKE_OVER = Adoption.ANNOTATION + "=true to take it over";
+record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed) implements MemberConnection.WriteGuard {
+    private static final String ADOPTION_HINT = WorkloadAdoption.ANNOTATION + "=true to take it over";
 
     @Override
-    public Optional<String> refusal(Document existing) {
-        if (Marks.sameFederation(existing, apply.body())) {
-            return newerRevision(existing, apply.body());
+    public Optional<String> reasonToRefuse(Document existing) {
+        if (ManagedMetadata.haveSameFederation(existing, apply.body())) {
+            return checkRevision(existing, apply.body());
         }
-        String owner = existing.labels().get(Marks.FEDERATION);
-        if (Adoption.isAllowedBy(existing) || (owner != null && adopting)) {
+        String owner = existing.labels().get(ManagedMetadata.FEDERATION);
+        if (WorkloadAdoption.isAllowedBy(existing) || (owner != null && adoptionAllowed)) {
             return Optional.empty();
         }
         if (owner != null) {
@@ -29,20 +29,20 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
                     "exists and belongs to federation "
                             + owner
                             + "; annotate the MemberCluster with "
-                            + TAKE_OVER);
+                            + ADOPTION_HINT);
         }
-        if (!Marks.isShared(apply.key())) {
+        if (!ManagedMetadata.isShared(apply.key())) {
             return Optional.of(
-                    "exists and is not managed by this federation; annotate " + TAKE_OVER);
+                    "exists and is not managed by this federation; annotate " + ADOPTION_HINT);
         }
-        Set<String> conflicts = Drift.conflicts(apply.body(), existing);
+        Set<String> conflicts = DriftDetector.conflictingPaths(apply.body(), existing);
         return conflicts.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "has its own value at "
                                 + String.join(", ", conflicts)
                                 + "; annotate it in the member with "
-                                + TAKE_OVER);
+                                + ADOPTION_HINT);
     }
 
     /**
@@ -50,16 +50,16 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
  */
     @Override
     public boolean mayForce(Document existing) {
-        return !Marks.isShared(apply.key()) || Adoption.isAllowedBy(existing);
+        return !ManagedMetadata.isShared(apply.key()) || WorkloadAdoption.isAllowedBy(existing);
     }
 
-    private static Optional<String> newerRevision(Document existing, Document body) {
-        return Marks.revision(body)
-                .flatMap(ours ->
-                        Marks.revision(existing)
-                                .filter(theirs -> theirs.isAfter(ours))
-                                .map(theirs ->
-                                        "the member has revision " + theirs + ", which is newer than " + ours));
+    private static Optional<String> checkRevision(Document existing, Document body) {
+        return ManagedMetadata.revision(body)
+                .flatMap(desiredRevision ->
+                        ManagedMetadata.revision(existing)
+                                .filter(liveRevision -> liveRevision.isAfter(desiredRevision))
+                                .map(liveRevision ->
+                                        "the member has revision " + liveRevision + ", which is newer than " + desiredRevision));
     }
 
     /**
@@ -68,11 +68,11 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
      * A share that grows above the count replaces it once, so that moved replicas start here.
      */
     @Override
-    public Document retain(Document body, Document existing) {
+    public Document retainMemberFields(Document body, Document existing) {
         int replicas = existing.at("spec", "replicas").asInt();
         int share = body.at("spec", "replicas").asInt();
-        boolean grows = share > replicas && share > Marks.share(existing).orElse(share);
-        return apply.autoscaled() && replicas > 0 && !grows
+        boolean shareGrew = share > replicas && share > ManagedMetadata.share(existing).orElse(share);
+        return apply.autoscaled() && replicas > 0 && !shareGrew
                 ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
                 : body;
     }

@@ -11,23 +11,23 @@ import java.util.Set;
 
 /**
  * The writes that bring one member cluster to its desired state, and the reasons for deferred writes.
- * @param applies the objects to apply, in {@link Tier} order
+ * @param applies the objects to apply, in {@link ApplyTier} order
  * @param deletes the objects to delete, in reverse tier order
  * @param waiting the reason for each object whose apply or delete is deferred
- * @param baselines for objects last written by an earlier leader, the differing field paths that do not count as drift
+ * @param newDriftBaselines for objects last written by an earlier leader, the differing field paths that do not count as drift
  */
 public record ApplyPlan(
         List<Apply> applies,
         List<ResourceKey> deletes,
         Map<ResourceKey, String> waiting,
-        Map<ResourceKey, Set<String>> baselines) {
-    public static final ApplyPlan NOTHING = new ApplyPlan(List.of(), List.of(), Map.of(), Map.of());
+        Map<ResourceKey, Set<String>> newDriftBaselines) {
+    public static final ApplyPlan EMPTY = new ApplyPlan(List.of(), List.of(), Map.of(), Map.of());
 
     public ApplyPlan {
         applies = List.copyOf(applies);
         deletes = List.copyOf(deletes);
         waiting = ImmutableCopy.of(waiting);
-        baselines = ImmutableCopy.of(baselines);
+        newDriftBaselines = ImmutableCopy.of(newDriftBaselines);
     }
 
     /**

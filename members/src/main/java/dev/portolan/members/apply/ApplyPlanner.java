@@ -1,7 +1,7 @@
 package dev.portolan.members.apply;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -28,112 +28,112 @@ import java.util.function.BiConsumer;
  */
 final class ApplyPlanner {
     private final FederationUid federation;
-    private final BodyCache bodies;
+    private final ManifestCache manifests;
 
     ApplyPlanner(FederationUid federation) {
         this.federation = federation;
-        this.bodies = new BodyCache(federation);
+        this.manifests = new ManifestCache(federation);
     }
 
     /**
  * Plans one pass.
- * @param settled for each object, the field paths that the member's API server changed when it was applied; they do not count as drift
+ * @param driftBaselines for each object, the field paths that the member's API server changed when it was applied; they do not count as drift
  */
-    ApplyPlan plan(World world, Map<ResourceKey, Set<String>> settled) {
-        bodies.startPass();
-        Input input = new Input(world, settled, new HashMap<>());
-        Set<Namespace> used = new HashSet<>();
+    ApplyPlan plan(ApplyContext context, Map<ResourceKey, Set<String>> driftBaselines) {
+        manifests.startPass();
+        Input input = new Input(context, driftBaselines, new HashMap<>());
+        Set<Namespace> usedNamespaces = new HashSet<>();
         List<ApplyPlan.Apply> applies = new ArrayList<>();
         List<ResourceKey> deletes = new ArrayList<>();
         Map<ResourceKey, String> waiting = new HashMap<>();
-        Set<Namespace> leaving = new HashSet<>();
-        new TreeMap<>(input.world().intents().byKey())
+        Set<Namespace> drainingNamespaces = new HashSet<>();
+        new TreeMap<>(input.context().desiredState().byKey())
                 .forEach(
-                        settingAside(
-                                world,
+                        isolatingFailures(
+                                context,
                                 waiting,
-                                (key, intent) -> {
+                                (key, desired) -> {
                                     int replicas =
-                                            intent.isWorkload()
-                                                    ? MoveRule.replicas(
-                                                            intent,
-                                                            input.world().member(),
-                                                            input.world()
-                                                                    .copies()
+                                            desired.isWorkload()
+                                                    ? WorkloadMoveRule.replicasToRun(
+                                                            desired,
+                                                            input.context().member(),
+                                                            input.context()
+                                                                    .replicaCounts()
                                                                     .getOrDefault(key, Map.of()))
                                                     : 0;
-                                    boolean wanted =
-                                            intent.shares().containsKey(input.world().member());
-                                    Document present = input.world().present().get(key);
-                                    if (present != null
-                                            && JobRule.isObsolete(key, present, world)) {
+                                    boolean placedHere =
+                                            desired.shares().containsKey(input.context().member());
+                                    Document live = input.context().liveObjects().get(key);
+                                    if (live != null
+                                            && JobRunOnceRule.isObsolete(key, live, context)) {
                                         deletes.add(key);
                                         waiting.put(
                                                 key, "replaces an earlier Job of the same name");
-                                    } else if (wanted) {
-                                        used.add(key.namespace());
-                                        sendOrWait(
-                                                input, intent, replicas, present, applies, waiting);
-                                    } else if (present != null
+                                    } else if (placedHere) {
+                                        usedNamespaces.add(key.namespace());
+                                        planApplyOrWait(
+                                                input, desired, replicas, live, applies, waiting);
+                                    } else if (live != null
                                             && replicas > 0
                                             && !key.type().equals(ResourceType.JOBS)) {
-                                        leaving.add(key.namespace());
+                                        drainingNamespaces.add(key.namespace());
                                         waiting.put(
                                                 key,
                                                 "will be removed when its replicas in other members are ready");
-                                        difference(input, intent, replicas, present)
+                                        planApplyIfChanged(input, desired, replicas, live)
                                                 .ifPresent(applies::add);
                                     }
                                 }));
-        used.forEach(namespace -> namespace(input, namespace).ifPresent(applies::add));
-        input.world()
-                .derived()
+        usedNamespaces.forEach(namespace -> planNamespace(input, namespace).ifPresent(applies::add));
+        input.context()
+                .derivedObjects()
                 .forEach((key, body) ->
-                        difference(input, key, body, input.world().present().get(key))
+                        planApplyIfChanged(input, key, body, input.context().liveObjects().get(key))
                                 .ifPresent(applies::add));
-        for (ResourceKey key : input.world().present().keySet()) {
-            Intent intent = input.world().intents().byKey().get(key);
-            boolean wanted = intent != null && intent.shares().containsKey(input.world().member());
-            if (wanted || waiting.containsKey(key) || input.world().derived().containsKey(key)) {
+        for (ResourceKey key : input.context().liveObjects().keySet()) {
+            DesiredObject desired = input.context().desiredState().byKey().get(key);
+            boolean placedHere = desired != null && desired.shares().containsKey(input.context().member());
+            if (placedHere || waiting.containsKey(key) || input.context().derivedObjects().containsKey(key)) {
                 continue;
             }
-            if (world.intents().holds().unreadable().contains(key.namespace())) {
-                waiting.put(key, NamespaceHolds.UNREADABLE);
+            if (context.desiredState().holds().unreadable().contains(key.namespace())) {
+                waiting.put(key, NamespaceHolds.UNREADABLE_MESSAGE);
                 continue;
             }
-            Document copy = world.present().get(key);
-            if (copy != null && ClaimRetention.forbidsDelete(key, copy, world)) {
+            Document copy = context.liveObjects().get(key);
+            if (copy != null && ClaimRetention.forbidsDelete(key, copy, context)) {
                 waiting.put(key, ClaimRetention.REASON);
-                stop(key, copy).ifPresent(applies::add);
+                planScaleToZero(key, copy).ifPresent(applies::add);
                 continue;
             }
-            orphan(input, key, leaving)
+            reasonToKeepOrphan(input, key, drainingNamespaces)
                     .ifPresentOrElse(reason -> waiting.put(key, reason), () -> deletes.add(key));
         }
         applies.sort(
-                Comparator.comparing((ApplyPlan.Apply apply) -> Tier.of(apply.key().type()))
+                Comparator.comparing((ApplyPlan.Apply apply) -> ApplyTier.of(apply.key().type()))
                         .thenComparing(ApplyPlan.Apply::key));
         deletes.sort(
-                Comparator.comparing((ResourceKey key) -> Tier.of(key.type()))
+                Comparator.comparing((ResourceKey key) -> ApplyTier.of(key.type()))
                         .thenComparing(Comparator.naturalOrder())
                         .reversed());
-        return new ApplyPlan(applies, deletes, waiting, input.baselines());
+        return new ApplyPlan(applies, deletes, waiting, input.newDriftBaselines());
     }
 
     /**
  * Wraps the planning of one object so that a failure or an oversized namespace only marks it as waiting. Its copy stays, and its Placement shows the reason.
  */
-    private static BiConsumer<ResourceKey, Intent> settingAside(
-            World world,
+    private static BiConsumer<ResourceKey, DesiredObject> isolatingFailures(
+            ApplyContext context,
             Map<ResourceKey, String> waiting,
-            BiConsumer<ResourceKey, Intent> planning) {
-        return (key, intent) -> {
-            if (world.intents().holds().oversized().contains(key.namespace())) {
-                waiting.put(key, NamespaceHolds.OVERSIZED);
+            BiConsumer<ResourceKey, DesiredObject> planning) {
+        return (key, desired) -> {
+            if (context.desiredState().holds().oversized().contains(key.namespace())) {
+                waiting.put(key, NamespaceHolds.OVERSIZED_MESSAGE);
                 return;
             }
             try {
-                planning.accept(key, intent);
+                planning.accept(key, desired);
             } catch (RuntimeException e) {
                 waiting.put(key, "is set aside: " + e);
             }
@@ -141,128 +141,128 @@ final class ApplyPlanner {
     }
 
     private record Input(
-            World world,
-            Map<ResourceKey, Set<String>> settled,
-            Map<ResourceKey, Set<String>> baselines) {}
+            ApplyContext context,
+            Map<ResourceKey, Set<String>> driftBaselines,
+            Map<ResourceKey, Set<String>> newDriftBaselines) {}
 
     /**
  * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
  */
-    private Optional<ApplyPlan.Apply> namespace(Input input, Namespace namespace) {
-        World world = input.world();
-        StoredObject template = world.intents().namespaces().get(namespace);
+    private Optional<ApplyPlan.Apply> planNamespace(Input input, Namespace namespace) {
+        ApplyContext context = input.context();
+        StoredObject template = context.desiredState().namespaces().get(namespace);
         if (template == null) {
             return Optional.empty();
         }
-        Intent placed = world.intents().byKey().get(template.key());
-        Document present = world.present().get(template.key());
-        if ((placed != null && placed.shares().containsKey(world.member()))
-                || (present == null && TemplateBody.isBareNamespace(template.content()))) {
+        DesiredObject placed = context.desiredState().byKey().get(template.key());
+        Document live = context.liveObjects().get(template.key());
+        if ((placed != null && placed.shares().containsKey(context.member()))
+                || (live == null && TemplateSanitizer.isBareNamespace(template.content()))) {
             return Optional.empty();
         }
-        return difference(input, new Intent(template, 0, Map.of()), 0, present);
+        return planApplyIfChanged(input, new DesiredObject(template, 0, Map.of()), 0, live);
     }
 
-    private Optional<ApplyPlan.Apply> stop(ResourceKey key, Document copy) {
+    private Optional<ApplyPlan.Apply> planScaleToZero(ResourceKey key, Document copy) {
         if (ClaimRetention.isStopped(copy)) {
             return Optional.empty();
         }
-        Document body = ClaimRetention.stopped(copy, federation);
+        Document body = ClaimRetention.stoppedManifest(copy, federation);
         return Optional.of(
                 new ApplyPlan.Apply(key, body, ClaimRetention.REASON, Optional.of(copy), false));
     }
 
-    private void sendOrWait(
+    private void planApplyOrWait(
             Input input,
-            Intent intent,
+            DesiredObject desired,
             int replicas,
-            @Nullable Document present,
+            @Nullable Document live,
             List<ApplyPlan.Apply> applies,
             Map<ResourceKey, String> waiting) {
-        ResourceKey key = intent.key();
-        MemberFacts facts = input.world().facts();
-        if (!facts.synced().contains(key.type()) && !facts.unwatchable().containsKey(key.type())) {
+        ResourceKey key = desired.key();
+        MemberFacts facts = input.context().facts();
+        if (!facts.syncedTypes().contains(key.type()) && !facts.unwatchableTypes().containsKey(key.type())) {
             waiting.put(key, "waits for the initial list of " + key.type() + " from the member");
             return;
         }
-        if (present == null && key.type().equals(ResourceType.JOBS)) {
-            JobRule.reasonNotToStart(intent, input.world())
+        if (live == null && key.type().equals(ResourceType.JOBS)) {
+            JobRunOnceRule.reasonNotToStart(desired, input.context())
                     .ifPresentOrElse(
                             reason -> waiting.put(key, reason),
                             () ->
-                                    difference(input, intent, replicas, null)
+                                    planApplyIfChanged(input, desired, replicas, null)
                                             .ifPresent(applies::add));
             return;
         }
-        Optional<ClusterName> before =
-                MoveRule.waitsFor(
-                        intent,
-                        input.world().member(),
-                        input.world().copies().getOrDefault(key, Map.of()));
-        if (before.isPresent() && (present == null || ClaimRetention.isStopped(present))) {
+        Optional<ClusterName> previousWriter =
+                WorkloadMoveRule.blockingMember(
+                        desired,
+                        input.context().member(),
+                        input.context().replicaCounts().getOrDefault(key, Map.of()));
+        if (previousWriter.isPresent() && (live == null || ClaimRetention.isStopped(live))) {
             waiting.put(
                     key,
                     "waits until the copy in "
-                            + before.get()
+                            + previousWriter.get()
                             + " has stopped, since it writes to volumes");
             return;
         }
-        Optional<Revision> later =
-                present == null
+        Optional<Revision> newerRevision =
+                live == null
                         ? Optional.empty()
-                        : Marks.revision(present)
-                                .filter(there -> there.isAfter(intent.template().revision()));
-        if (later.isPresent()) {
+                        : ManagedMetadata.revision(live)
+                                .filter(liveRevision -> liveRevision.isAfter(desired.template().revision()));
+        if (newerRevision.isPresent()) {
             waiting.put(
                     key,
-                    "the member has revision " + later.get() + ", which is newer than " + intent.template().revision());
+                    "the member has revision " + newerRevision.get() + ", which is newer than " + desired.template().revision());
             return;
         }
-        difference(input, intent, replicas, present).ifPresent(applies::add);
+        planApplyIfChanged(input, desired, replicas, live).ifPresent(applies::add);
     }
 
-    private Optional<ApplyPlan.Apply> difference(
-            Input input, Intent intent, int replicas, @Nullable Document present) {
-        World world = input.world();
+    private Optional<ApplyPlan.Apply> planApplyIfChanged(
+            Input input, DesiredObject desired, int replicas, @Nullable Document live) {
+        ApplyContext context = input.context();
         // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
         // digest and causes no apply.
-        int sent =
-                world.facts().autoscalers().containsKey(intent.key())
-                        ? intent.shares().getOrDefault(world.member(), replicas)
+        int manifestReplicas =
+                context.facts().autoscalers().containsKey(desired.key())
+                        ? desired.shares().getOrDefault(context.member(), replicas)
                         : replicas;
-        return difference(
-                input, intent.key(), bodies.body(intent, world.storageClasses(), sent), present);
+        return planApplyIfChanged(
+                input, desired.key(), manifests.render(desired, context.storageClasses(), manifestReplicas), live);
     }
 
-    private static Optional<ApplyPlan.Apply> difference(
-            Input input, ResourceKey key, Document body, @Nullable Document present) {
+    private static Optional<ApplyPlan.Apply> planApplyIfChanged(
+            Input input, ResourceKey key, Document body, @Nullable Document live) {
         boolean autoscaled =
-                input.world().facts().autoscalers().containsKey(key)
+                input.context().facts().autoscalers().containsKey(key)
                         && body.at("spec", "replicas").asInt() > 0;
         Optional<String> reason =
-                present == null
+                live == null
                         ? Optional.of("new")
-                        : change(input, key, body, present, autoscaled);
-        return reason.map(why ->
-                new ApplyPlan.Apply(key, body, why, Optional.ofNullable(present), autoscaled));
+                        : reasonToApply(input, key, body, live, autoscaled);
+        return reason.map(text ->
+                new ApplyPlan.Apply(key, body, text, Optional.ofNullable(live), autoscaled));
     }
 
-    private static Optional<String> change(
-            Input input, ResourceKey key, Document body, Document present, boolean autoscaled) {
-        if (!Marks.content(present).equals(Marks.content(body))) {
+    private static Optional<String> reasonToApply(
+            Input input, ResourceKey key, Document body, Document live, boolean autoscaled) {
+        if (!ManagedMetadata.contentDigest(live).equals(ManagedMetadata.contentDigest(body))) {
             return Optional.of("changed");
         }
-        Set<String> drift = Drift.paths(body, present);
-        Set<String> settled = input.settled().get(key);
-        if (settled != null) {
-            drift.removeAll(settled);
+        Set<String> drift = DriftDetector.differingPaths(body, live);
+        Set<String> ignoredPaths = input.driftBaselines().get(key);
+        if (ignoredPaths != null) {
+            drift.removeAll(ignoredPaths);
         } else if (!drift.isEmpty()) {
-            Set<String> baseline = Drift.droppedZeros(body, present);
-            input.baselines().put(key, baseline);
+            Set<String> baseline = DriftDetector.droppedZeroPaths(body, live);
+            input.newDriftBaselines().put(key, baseline);
             drift.removeAll(baseline);
         }
         if (autoscaled) {
-            drift.remove(Drift.REPLICAS);
+            drift.remove(DriftDetector.REPLICAS_PATH);
         }
         return drift.isEmpty()
                 ? Optional.empty()
@@ -272,23 +272,23 @@ final class ApplyPlanner {
     /**
  * Returns the reason to keep an object that is no longer placed on this member, or empty to delete it.
  */
-    private static Optional<String> orphan(Input input, ResourceKey key, Set<Namespace> leaving) {
-        if (Marks.isShared(key)) {
+    private static Optional<String> reasonToKeepOrphan(Input input, ResourceKey key, Set<Namespace> drainingNamespaces) {
+        if (ManagedMetadata.isShared(key)) {
             return Optional.of("is not deleted, because other users of the member may depend on it");
         }
-        Document present = input.world().present().get(key);
-        if (present != null && Marks.isImport(present)) {
+        Document live = input.context().liveObjects().get(key);
+        if (live != null && ManagedMetadata.isImport(live)) {
             return Optional
                     .empty(); // a stale EndpointSlice would send traffic to pods that are gone
         }
-        if (present != null && JobRule.isKept(key, present, input.world())) {
+        if (live != null && JobRunOnceRule.isRetained(key, live, input.context())) {
             return Optional.of("has finished and stays until the Job is deleted");
         }
         if (key.type().equals(ResourceType.VOLUME_CLAIMS)
-                && input.world().intents().templateExists().test(key)) {
+                && input.context().desiredState().templateExists().test(key)) {
             return Optional.of("keeps its data until the claim is deleted from the federation");
         }
-        if (!Intent.isWorkload(key.type()) && leaving.contains(key.namespace())) {
+        if (!DesiredObject.isWorkload(key.type()) && drainingNamespaces.contains(key.namespace())) {
             return Optional.of("is kept until the workloads of its namespace have moved");
         }
         return Optional.empty();

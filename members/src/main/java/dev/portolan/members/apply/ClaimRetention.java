@@ -1,7 +1,7 @@
 package dev.portolan.members.apply;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -14,36 +14,36 @@ import dev.portolan.model.resource.ResourceType;
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
 
-    private static final String STOPPED = "portolan.dev/stopped";
-    private static final String POLICY = "persistentVolumeClaimRetentionPolicy";
+    private static final String STOPPED_ANNOTATION = "portolan.dev/stopped";
+    private static final String POLICY_FIELD = "persistentVolumeClaimRetentionPolicy";
 
     private ClaimRetention() {}
 
     /** Returns true for a copy that remains only as the owner of its claims. */
     public static boolean isStopped(Document copy) {
-        return copy.has("metadata", "annotations", STOPPED)
+        return copy.has("metadata", "annotations", STOPPED_ANNOTATION)
                 && copy.at("spec", "replicas").asInt(1) == 0;
     }
 
     /** Returns true if deleting the copy would delete the claims of a template that exists. */
-    static boolean forbidsDelete(ResourceKey key, Document copy, World world) {
+    static boolean forbidsDelete(ResourceKey key, Document copy, ApplyContext context) {
         return key.type().equals(ResourceType.STATEFUL_SETS)
-                && copy.text("spec", POLICY, "whenDeleted").equals("Delete")
-                && world.intents().templateExists().test(key);
+                && copy.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete")
+                && context.desiredState().templateExists().test(key);
     }
 
     /**
  * Returns the manifest that scales a copy to zero. It is built from the copy, because the policy and its Placement may be gone.
  */
-    static Document stopped(Document copy, FederationUid federation) {
+    static Document stoppedManifest(Document copy, FederationUid federation) {
         Document body =
-                TemplateBody.of(copy)
+                TemplateSanitizer.sanitize(copy)
                         .edit(root -> {
                             root.put("apiVersion", "apps/v1").put("kind", "StatefulSet");
-                            root.withObject("/metadata/annotations").put(STOPPED, "true");
+                            root.withObject("/metadata/annotations").put(STOPPED_ANNOTATION, "true");
                             root.withObject("/spec").put("replicas", 0);
-                            root.withObject("/spec/" + POLICY).put("whenScaled", "Retain");
+                            root.withObject("/spec/" + POLICY_FIELD).put("whenScaled", "Retain");
                         });
-        return Marks.stamp(body, federation);
+        return ManagedMetadata.stamp(body, federation);
     }
 }

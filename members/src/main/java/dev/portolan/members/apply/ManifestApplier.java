@@ -1,7 +1,7 @@
 package dev.portolan.members.apply;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.control.EventSink;
@@ -27,7 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
- * Applies and deletes objects in one member cluster until it matches the desired state. Writes run concurrently within each {@link Tier}, and failures are retried with backoff. Every write is fenced by the leader's term, which is read just before it. Not thread-safe.
+ * Applies and deletes objects in one member cluster until it matches the desired state. Writes run concurrently within each {@link ApplyTier}, and failures are retried with backoff. Every write is fenced by the leader's term, which is read just before it. Not thread-safe.
  */
 public final class ManifestApplier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
@@ -36,21 +36,21 @@ public final class ManifestApplier implements AutoCloseable {
     private final FederationUid federation;
     private final Leadership leadership;
     private final InstantSource clock;
-    private final ApplyStep step;
-    private final Events events;
-    private final Semaphore slots;
-    private final ExecutorService writes =
+    private final ApplyStateMachine stateMachine;
+    private final EventRecorder events;
+    private final Semaphore writePermits;
+    private final ExecutorService writeExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("apply-", 0).factory());
-    private ApplyStep.State state = ApplyStep.State.EMPTY;
+    private ApplyStateMachine.State state = ApplyStateMachine.State.EMPTY;
     private MemberFacts lastFacts = MemberFacts.NONE;
-    private boolean wasAdopting;
+    private boolean adoptionWasAllowed;
     private boolean hasBacklog;
-    private Map<ResourceKey, String> announcedAutoscalers = Map.of();
+    private Map<ResourceKey, String> reportedAutoscalers = Map.of();
 
     /**
  * A sink for events about propagated objects. An event is repeated only if its message changes.
  */
-    public interface Events {
+    public interface EventRecorder {
         void record(ResourceKey key, EventSink.Severity severity, String reason, String message);
     }
 
@@ -60,14 +60,14 @@ public final class ManifestApplier implements AutoCloseable {
             MembersOptions options,
             Leadership leadership,
             InstantSource clock,
-            Events events) {
+            EventRecorder events) {
         this.connection = connection;
         this.federation = federation;
         this.leadership = leadership;
         this.clock = clock;
         this.events = events;
-        this.slots = new Semaphore(options.concurrentRequests());
-        this.step = new ApplyStep(new ApplyPlanner(federation), options);
+        this.writePermits = new Semaphore(options.maxConcurrentWrites());
+        this.stateMachine = new ApplyStateMachine(new ApplyPlanner(federation), options);
     }
 
     /**
@@ -75,15 +75,15 @@ public final class ManifestApplier implements AutoCloseable {
  * @return the reason for each object whose write failed or is deferred
  * @throws InterruptedException if the thread is interrupted while waiting
  */
-    public Map<ResourceKey, String> pass(World world) throws InterruptedException {
-        if (world.adopting() != wasAdopting || !world.facts().synced().equals(lastFacts.synced())) {
-            take(new ApplyStep.RetryNow(), world);
+    public Map<ResourceKey, String> reconcile(ApplyContext context) throws InterruptedException {
+        if (context.adoptionAllowed() != adoptionWasAllowed || !context.facts().syncedTypes().equals(lastFacts.syncedTypes())) {
+            handle(new ApplyStateMachine.RetryNow(), context);
         }
-        wasAdopting = world.adopting();
-        lastFacts = world.facts();
-        announceAutoscalers(world);
+        adoptionWasAllowed = context.adoptionAllowed();
+        lastFacts = context.facts();
+        reportAutoscalers(context);
         hasBacklog = false;
-        take(new ApplyStep.Look(world), world);
+        handle(new ApplyStateMachine.Reconcile(context), context);
         Map<ResourceKey, String> problems = new HashMap<>(state.waiting());
         state.failures().forEach((key, failure) -> problems.put(key, failure.message()));
         return problems;
@@ -101,75 +101,75 @@ public final class ManifestApplier implements AutoCloseable {
         return hasBacklog;
     }
 
-    private void announceAutoscalers(World world) {
-        Map<ResourceKey, String> current = new HashMap<>(world.facts().autoscalers());
-        current.keySet().retainAll(world.present().keySet());
-        current.keySet().retainAll(world.intents().byKey().keySet());
+    private void reportAutoscalers(ApplyContext context) {
+        Map<ResourceKey, String> current = new HashMap<>(context.facts().autoscalers());
+        current.keySet().retainAll(context.liveObjects().keySet());
+        current.keySet().retainAll(context.desiredState().byKey().keySet());
         current.forEach((key, name) -> {
-            if (!name.equals(announcedAutoscalers.get(key))) {
+            if (!name.equals(reportedAutoscalers.get(key))) {
                 events.record(
                         key,
                         EventSink.Severity.Normal,
                         "ScaledByMember",
                         "HorizontalPodAutoscaler %s in %s owns spec.replicas there; its replicas count against the member's capacity"
-                                .formatted(name, world.member()));
+                                .formatted(name, context.member()));
             }
         });
-        announcedAutoscalers = current;
+        reportedAutoscalers = current;
     }
 
-    private void take(ApplyStep.Input input, World world) throws InterruptedException {
-        ApplyStep.Next next = step.step(state, input, clock.instant());
-        state = next.state();
-        for (ApplyStep.Effect effect : next.effects()) {
+    private void handle(ApplyStateMachine.Input input, ApplyContext context) throws InterruptedException {
+        ApplyStateMachine.Transition transition = stateMachine.step(state, input, clock.instant());
+        state = transition.state();
+        for (ApplyStateMachine.Effect effect : transition.effects()) {
             switch (effect) {
-                case ApplyStep.CarryOut plan -> carryOut(plan, world);
-                case ApplyStep.Report(ResourceKey key, String message) ->
+                case ApplyStateMachine.ExecuteWrites plan -> execute(plan, context);
+                case ApplyStateMachine.ReportFailure(ResourceKey key, String message) ->
                         events.record(key, EventSink.Severity.Warning, "NotApplied", message);
             }
         }
     }
 
-    private void carryOut(ApplyStep.CarryOut plan, World world) throws InterruptedException {
+    private void execute(ApplyStateMachine.ExecuteWrites plan, ApplyContext context) throws InterruptedException {
         hasBacklog = plan.hasBacklog();
-        for (Tier tier : Tier.values()) {
-            List<Callable<ApplyStep.Result>> calls = new ArrayList<>();
+        for (ApplyTier tier : ApplyTier.values()) {
+            List<Callable<ApplyStateMachine.Result>> calls = new ArrayList<>();
             for (ApplyPlan.Apply apply : plan.applies()) {
-                if (Tier.of(apply.key().type()) == tier) {
-                    Optional<ApplyStep.Result> blocked = ApplyStep.blocked(state, apply, world);
-                    calls.add(() -> blocked.orElseGet(() -> apply(apply, world)));
+                if (ApplyTier.of(apply.key().type()) == tier) {
+                    Optional<ApplyStateMachine.Result> blocked = ApplyStateMachine.checkPrerequisites(state, apply, context);
+                    calls.add(() -> blocked.orElseGet(() -> apply(apply, context)));
                 }
             }
-            together(calls, world);
+            runConcurrently(calls, context);
         }
-        for (Tier tier : List.of(Tier.values()).reversed()) {
-            List<Callable<ApplyStep.Result>> calls = new ArrayList<>();
+        for (ApplyTier tier : List.of(ApplyTier.values()).reversed()) {
+            List<Callable<ApplyStateMachine.Result>> calls = new ArrayList<>();
             plan.deletes().stream()
-                    .filter(key -> Tier.of(key.type()) == tier)
-                    .forEach(key -> calls.add(() -> delete(key, world)));
-            together(calls, world);
+                    .filter(key -> ApplyTier.of(key.type()) == tier)
+                    .forEach(key -> calls.add(() -> delete(key, context)));
+            runConcurrently(calls, context);
         }
     }
 
-    private void together(List<Callable<ApplyStep.Result>> calls, World world)
+    private void runConcurrently(List<Callable<ApplyStateMachine.Result>> calls, ApplyContext context)
             throws InterruptedException {
         if (calls.isEmpty()) {
             return;
         }
-        List<Future<ApplyStep.Result>> pending = new ArrayList<>();
-        for (Callable<ApplyStep.Result> call : calls) {
-            slots.acquire();
+        List<Future<ApplyStateMachine.Result>> pending = new ArrayList<>();
+        for (Callable<ApplyStateMachine.Result> call : calls) {
+            writePermits.acquire();
             pending.add(
-                    writes.submit(() -> {
+                    writeExecutor.submit(() -> {
                         try {
                             return call.call();
                         } finally {
-                            slots.release();
+                            writePermits.release();
                         }
                     }));
         }
-        List<ApplyStep.Result> results = new ArrayList<>();
-        for (Future<ApplyStep.Result> result : pending) {
+        List<ApplyStateMachine.Result> results = new ArrayList<>();
+        for (Future<ApplyStateMachine.Result> result : pending) {
             try {
                 results.add(result.get());
             } catch (ExecutionException e) {
@@ -177,61 +177,61 @@ public final class ManifestApplier implements AutoCloseable {
                         "a write to " + connection.member() + " failed unexpectedly", e.getCause());
             }
         }
-        take(new ApplyStep.Results(results), world);
+        handle(new ApplyStateMachine.Results(results), context);
     }
 
-    private ApplyStep.Result apply(ApplyPlan.Apply apply, World world) {
-        String content = Marks.content(apply.body());
+    private ApplyStateMachine.Result apply(ApplyPlan.Apply apply, ApplyContext context) {
+        String contentDigest = ManagedMetadata.contentDigest(apply.body());
         try {
-            Optional<Term> term = leadership.leading();
+            Optional<Term> term = leadership.leaderTerm();
             if (term.isEmpty()) {
-                return new ApplyStep.Failed(apply.key(), content, "this control node is no longer the leader");
+                return new ApplyStateMachine.Failed(apply.key(), contentDigest, "this control node is no longer the leader");
             }
             Document live =
                     connection.apply(
                             apply.body(),
                             apply.cached(),
                             term.get(),
-                            new ApplyGuard(apply, world.adopting()));
+                            new ApplyGuard(apply, context.adoptionAllowed()));
             LOG.info(
                     "event=applied member={} object=\"{}\" why=\"{}\"",
                     connection.member(),
                     apply.key(),
                     apply.reason());
-            return new ApplyStep.Applied(apply, live);
+            return new ApplyStateMachine.Applied(apply, live);
         } catch (RuntimeException e) {
-            return new ApplyStep.Failed(apply.key(), content, String.valueOf(e.getMessage()));
+            return new ApplyStateMachine.Failed(apply.key(), contentDigest, String.valueOf(e.getMessage()));
         }
     }
 
-    private ApplyStep.Result delete(ResourceKey key, World world) {
+    private ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
         try {
-            Optional<Term> term = leadership.leading();
+            Optional<Term> term = leadership.leaderTerm();
             if (term.isEmpty()) {
-                return new ApplyStep.Failed(key, "", "this control node is no longer the leader");
+                return new ApplyStateMachine.Failed(key, "", "this control node is no longer the leader");
             }
-            connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, world));
+            connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, context));
             LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);
-            return new ApplyStep.Deleted(key);
+            return new ApplyStateMachine.Deleted(key);
         } catch (RuntimeException e) {
-            return new ApplyStep.Failed(key, "", String.valueOf(e.getMessage()));
+            return new ApplyStateMachine.Failed(key, "", String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<String> reasonToKeep(ResourceKey key, Document existing, World world) {
-        if (!Marks.isOurs(existing, federation)) {
+    private Optional<String> reasonToKeep(ResourceKey key, Document existing, ApplyContext context) {
+        if (!ManagedMetadata.isManagedBy(existing, federation)) {
             return Optional.of("is no longer managed by this federation");
         }
-        if (ClaimRetention.forbidsDelete(key, existing, world)) {
+        if (ClaimRetention.forbidsDelete(key, existing, context)) {
             return Optional.of("owns its claims and is not deleted");
         }
-        return JobRule.isKept(key, existing, world)
+        return JobRunOnceRule.isRetained(key, existing, context)
                 ? Optional.of("has just finished and is not deleted")
                 : Optional.empty();
     }
 
     @Override
     public void close() {
-        writes.shutdownNow();
+        writeExecutor.shutdownNow();
     }
 }

@@ -11,15 +11,15 @@ import java.util.Set;
 /**
  * Observations of one member that limit what may be applied to it.
  *
- * @param synced types whose informer cache is complete, so that a missing object is really missing
- * @param unwatchable types that cannot be listed, each with the member's message and the remedy
+ * @param syncedTypes types whose informer cache is complete, so that a missing object is really missing
+ * @param unwatchableTypes types that cannot be listed, each with the member's message and the remedy
  * @param autoscalers the name of the HorizontalPodAutoscaler of each workload that has one
  * @param adoptable replicas of other federations' workloads, as in {@code MemberCluster.status}
  * @param volumeClaims the bound claims, as in {@code MemberCluster.status}
  */
 public record MemberFacts(
-        Set<ResourceType> synced,
-        Map<ResourceType, String> unwatchable,
+        Set<ResourceType> syncedTypes,
+        Map<ResourceType, String> unwatchableTypes,
         Map<ResourceKey, String> autoscalers,
         Map<String, Integer> adoptable,
         Map<String, List<String>> volumeClaims) {
@@ -27,8 +27,8 @@ public record MemberFacts(
             new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
     public MemberFacts {
-        synced = Set.copyOf(synced);
-        unwatchable = Map.copyOf(unwatchable);
+        syncedTypes = Set.copyOf(syncedTypes);
+        unwatchableTypes = Map.copyOf(unwatchableTypes);
         autoscalers = ImmutableCopy.of(autoscalers);
         adoptable = Map.copyOf(adoptable);
         volumeClaims = Map.copyOf(volumeClaims);

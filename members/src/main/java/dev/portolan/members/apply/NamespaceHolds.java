@@ -15,8 +15,8 @@ import java.util.Set;
 public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized) {
     public static final NamespaceHolds NONE = new NamespaceHolds(Set.of(), Set.of());
 
-    static final String UNREADABLE = "stays while a Placement of its namespace is unreadable";
-    static final String OVERSIZED =
+    static final String UNREADABLE_MESSAGE = "stays while a Placement of its namespace is unreadable";
+    static final String OVERSIZED_MESSAGE =
             "is set aside: the namespace's objects, multiplied by their clusters, exceed its share"
                     + " of the control node's memory; place fewer or smaller objects, or raise"
                     + " the Java heap size";
@@ -36,14 +36,14 @@ public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized
      * members.
      */
     public static NamespaceHolds of(
-            Set<Namespace> unreadable, Collection<Intent> intents, long maxBytes) {
+            Set<Namespace> unreadable, Collection<DesiredObject> desiredState, long maxBytes) {
         Map<Namespace, Long> bytes = new HashMap<>();
-        for (Intent intent : intents) {
+        for (DesiredObject desired : desiredState) {
             bytes.merge(
-                    intent.key().namespace(),
+                    desired.key().namespace(),
                     TREES_PER_COPY
-                            * intent.template().content().treeBytes()
-                            * intent.shares().size(),
+                            * desired.template().content().treeBytes()
+                            * desired.shares().size(),
                     Long::sum);
         }
         bytes.remove(Namespace.NONE);

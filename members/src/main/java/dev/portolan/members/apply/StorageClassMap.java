@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.workload.VolumeNeed;
+import dev.portolan.model.workload.VolumeRequirement;
 
 import java.util.Map;
 
@@ -19,27 +19,27 @@ public record StorageClassMap(Map<String, String> classes) {
 
     Document applyTo(Document object) {
         return switch (object.kind()) {
-            case "PersistentVolumeClaim" -> object.edit(this::claim);
+            case "PersistentVolumeClaim" -> object.edit(this::mapClaim);
             case "StatefulSet" ->
                     object.edit(root -> {
                         for (JsonNode template : root.path("spec").path("volumeClaimTemplates")) {
-                            claim((ObjectNode) template);
+                            mapClaim((ObjectNode) template);
                         }
                     });
             default -> object;
         };
     }
 
-    private void claim(ObjectNode claim) {
+    private void mapClaim(ObjectNode claim) {
         if (claim.path("spec") instanceof ObjectNode spec) {
-            replace(spec, "storageClassName");
+            mapField(spec, "storageClassName");
         }
         if (claim.path("metadata").path("annotations") instanceof ObjectNode annotations) {
-            replace(annotations, VolumeNeed.OLD_CLASS_ANNOTATION);
+            mapField(annotations, VolumeRequirement.LEGACY_CLASS_ANNOTATION);
         }
     }
 
-    private void replace(ObjectNode object, String field) {
+    private void mapField(ObjectNode object, String field) {
         String mapped = classes.get(object.path(field).asText());
         if (mapped != null) {
             object.put(field, mapped);

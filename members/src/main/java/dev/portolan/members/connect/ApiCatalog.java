@@ -31,7 +31,7 @@ public record ApiCatalog(List<Resource> resources) {
     /**
  * The Accept header that requests aggregated discovery (KEP-3352), with plain JSON as the fallback.
  */
-    static final String AGGREGATED =
+    static final String AGGREGATED_ACCEPT_HEADER =
             "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
                     + "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,"
                     + "application/json";
@@ -95,8 +95,8 @@ public record ApiCatalog(List<Resource> resources) {
     /**
  * Returns true if the response is an aggregated discovery document.
  */
-    static boolean isAggregated(Document answer) {
-        return answer.kind().equals("APIGroupDiscoveryList");
+    static boolean isAggregated(Document response) {
+        return response.kind().equals("APIGroupDiscoveryList");
     }
 
     /**
@@ -161,7 +161,7 @@ public record ApiCatalog(List<Resource> resources) {
     /**
  * Returns the preferred version of every resource type.
  */
-    public Map<ResourceType, Resource> preferred() {
+    public Map<ResourceType, Resource> preferredVersions() {
         Map<ResourceType, Resource> byType = new LinkedHashMap<>();
         resources.forEach(resource -> byType.putIfAbsent(resource.type(), resource));
         return new HashMap<>(byType);

@@ -10,14 +10,14 @@ final class Base64Text {
     private Base64Text() {}
 
     /**
- * @param where the source of the value, as a prefix for the error message
+ * @param location the source of the value, as a prefix for the error message
  * @throws IllegalArgumentException if the value is not base64
  */
-    static String decode(String where, String encoded) {
+    static String decode(String location, String encoded) {
         try {
             return new String(Base64.getMimeDecoder().decode(encoded), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(where + ": is not base64", e);
+            throw new IllegalArgumentException(location + ": is not base64", e);
         }
     }
 

@@ -19,31 +19,31 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
     private static final String KUBECONFIG = "kubeconfig";
     private static final String TOKEN = "token";
     private static final String CERTIFICATE = "tls.crt";
-    private static final String KEY = "tls.key";
-    private static final String AUTHORITY = "ca.crt";
+    private static final String PRIVATE_KEY = "tls.key";
+    private static final String CA_CERTIFICATE = "ca.crt";
 
     /**
  * The result of parsing a credentials Secret.
  */
-    sealed interface Reading {}
+    sealed interface ParseResult {}
 
     /**
  * Well-formed credentials. The member may still reject them.
  */
-    record Usable(MemberAccess access) implements Reading {}
+    record Usable(MemberAccess access) implements ParseResult {}
 
     /**
  * An invalid Secret.
  * @param message names the invalid key and the fix; never quotes a credential
  */
-    record Unusable(MemberDirectory.Reason reason, String message) implements Reading {}
+    record Unusable(MemberConnectionRegistry.Reason reason, String message) implements ParseResult {}
 
     /**
  * Parses the Secret.
  * @throws IllegalArgumentException if it is invalid; the message names the key
  */
     public static MemberAccess of(MemberCluster.Spec spec, Document secret) {
-        return switch (read(spec, secret)) {
+        return switch (parse(spec, secret)) {
             case Usable(MemberAccess access) -> access;
             case Unusable unusable -> throw new IllegalArgumentException(unusable.message());
         };
@@ -52,68 +52,68 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
     /**
  * Parses the Secret and checks it against {@code spec.endpoint}.
  */
-    static Reading read(MemberCluster.Spec spec, Document secret) {
-        SecretKeys keys = new SecretKeys(secret);
-        boolean asKubeconfig = keys.has(KUBECONFIG);
+    static ParseResult parse(MemberCluster.Spec spec, Document secret) {
+        SecretData data = new SecretData(secret);
+        boolean hasKubeconfig = data.has(KUBECONFIG);
         try {
             return new Usable(
-                    asKubeconfig
-                            ? fromKubeconfig(spec.endpoint(), keys)
-                            : fromPlainKeys(spec.endpoint(), keys));
+                    hasKubeconfig
+                            ? fromKubeconfig(spec.endpoint(), data)
+                            : fromPlainKeys(spec.endpoint(), data));
         } catch (IllegalArgumentException e) {
             return new Unusable(
-                    asKubeconfig
-                            ? MemberDirectory.Reason.KubeconfigInvalid
-                            : MemberDirectory.Reason.CredentialsInvalid,
+                    hasKubeconfig
+                            ? MemberConnectionRegistry.Reason.KubeconfigInvalid
+                            : MemberConnectionRegistry.Reason.CredentialsInvalid,
                     String.valueOf(e.getMessage()));
         }
     }
 
-    private static MemberAccess fromPlainKeys(String endpoint, SecretKeys keys) {
-        Optional<String> authority = keys.value(AUTHORITY);
+    private static MemberAccess fromPlainKeys(String endpoint, SecretData data) {
+        Optional<String> caCertificate = data.value(CA_CERTIFICATE);
         Optional<String> token =
-                keys.value(TOKEN).map(String::strip).filter(text -> !text.isEmpty());
-        Optional<String> certificate = keys.value(CERTIFICATE);
-        Optional<String> key = keys.value(KEY);
-        authority.ifPresent(pem -> Pem.certificates(keys.where(AUTHORITY), pem));
-        certificate.ifPresent(pem -> Pem.certificates(keys.where(CERTIFICATE), pem));
-        key.ifPresent(pem -> Pem.privateKey(keys.where(KEY), pem));
+                data.value(TOKEN).map(String::strip).filter(text -> !text.isEmpty());
+        Optional<String> certificate = data.value(CERTIFICATE);
+        Optional<String> key = data.value(PRIVATE_KEY);
+        caCertificate.ifPresent(pem -> Pem.parseCertificates(data.describeKey(CA_CERTIFICATE), pem));
+        certificate.ifPresent(pem -> Pem.parseCertificates(data.describeKey(CERTIFICATE), pem));
+        key.ifPresent(pem -> Pem.parsePrivateKey(data.describeKey(PRIVATE_KEY), pem));
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException(
-                    keys.name() + " needs both tls.crt and tls.key, or neither");
+                    data.describe() + " needs both tls.crt and tls.key, or neither");
         }
         if (token.isEmpty() && certificate.isEmpty()) {
             throw new IllegalArgumentException(
-                    keys.name() + " needs the key token, or tls.crt and tls.key, or kubeconfig");
+                    data.describe() + " needs the key token, or tls.crt and tls.key, or kubeconfig");
         }
         if (endpoint.isEmpty()) {
             throw new IllegalArgumentException(
-                    keys.name() + " has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443");
+                    data.describe() + " has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443");
         }
         return new MemberAccess(
                 endpoint,
                 new MemberCredentials(
-                        authority,
+                        caCertificate,
                         token,
                         certificate.map(crt ->
                                 new MemberCredentials.ClientCertificate(crt, key.orElseThrow())),
                         Optional.empty(),
-                        keys.value(SERVER_NAME_KEY)
+                        data.value(SERVER_NAME_KEY)
                                 .map(String::strip)
                                 .filter(name -> !name.isEmpty())));
     }
 
-    private static MemberAccess fromKubeconfig(String endpoint, SecretKeys keys) {
-        List<String> others = keys.present(TOKEN, CERTIFICATE, KEY, AUTHORITY, SERVER_NAME_KEY);
-        if (!others.isEmpty()) {
+    private static MemberAccess fromKubeconfig(String endpoint, SecretData data) {
+        List<String> conflictingKeys = data.presentKeys(TOKEN, CERTIFICATE, PRIVATE_KEY, CA_CERTIFICATE, SERVER_NAME_KEY);
+        if (!conflictingKeys.isEmpty()) {
             throw new IllegalArgumentException(
-                    keys.where(KUBECONFIG) + " cannot be combined with " + String.join(", ", others) + ": remove either the kubeconfig or the other keys");
+                    data.describeKey(KUBECONFIG) + " cannot be combined with " + String.join(", ", conflictingKeys) + ": remove either the kubeconfig or the other keys");
         }
         MemberKubeconfig kubeconfig =
-                MemberKubeconfig.read(keys.where(KUBECONFIG), keys.value(KUBECONFIG).orElse(""));
+                MemberKubeconfig.read(data.describeKey(KUBECONFIG), data.value(KUBECONFIG).orElse(""));
         if (!endpoint.isEmpty() && !isSameServer(endpoint, kubeconfig.server())) {
             throw new IllegalArgumentException(
-                    keys.where(KUBECONFIG)
+                    data.describeKey(KUBECONFIG)
                             + ": its server is "
                             + kubeconfig.server()
                             + ", but spec.endpoint of the MemberCluster is "
@@ -123,11 +123,11 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         return new MemberAccess(kubeconfig.server(), kubeconfig.credentials());
     }
 
-    private static boolean isSameServer(String one, String other) {
-        return normal(URI.create(one)).equals(normal(URI.create(other)));
+    private static boolean isSameServer(String first, String second) {
+        return normalize(URI.create(first)).equals(normalize(URI.create(second)));
     }
 
-    private static String normal(URI server) {
+    private static String normalize(URI server) {
         String scheme = String.valueOf(server.getScheme()).toLowerCase(Locale.ROOT);
         int port = server.getPort() >= 0 ? server.getPort() : scheme.equals("http") ? 80 : 443;
         String host = String.valueOf(server.getHost()).toLowerCase(Locale.ROOT);

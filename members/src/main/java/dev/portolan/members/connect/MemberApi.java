@@ -46,7 +46,7 @@ public final class MemberApi {
  * An HTTP response with any status code.
  * @param body the object, or the {@code Status} of an error; a body that is not a JSON object becomes an excerpt in the field {@code message}
  */
-    public record Answer(int code, Document body) {
+    public record Response(int code, Document body) {
         public boolean isSuccess() {
             return code >= 200 && code < 300;
         }
@@ -64,7 +64,7 @@ public final class MemberApi {
  * Sends a GET request.
  * @throws MemberException UNREACHABLE if no response arrives in time
  */
-    public Answer get(String path) {
+    public Response get(String path) {
         return send("GET", path, null, null);
     }
 
@@ -73,7 +73,7 @@ public final class MemberApi {
  * @param accept the value of the Accept header
  * @throws MemberException UNREACHABLE if no response arrives in time
  */
-    Answer get(String path, String accept) {
+    Response get(String path, String accept) {
         return exchange("GET", path, accept, null, null);
     }
 
@@ -81,7 +81,7 @@ public final class MemberApi {
  * Sends a request with an optional body.
  * @throws MemberException UNREACHABLE if no response arrives in time
  */
-    public Answer send(
+    public Response send(
             String method, String path, @Nullable String contentType, @Nullable Document body) {
         return exchange(method, path, "application/json", contentType, body);
     }
@@ -91,21 +91,21 @@ public final class MemberApi {
  * @param action names the request in the error, such as {@code read secrets/x}
  * @throws MemberException REFUSED, with the server's message, for any other response
  */
-    public Document require(String action, Answer answer) {
-        if (!answer.isSuccess()) {
+    public Document requireSuccess(String action, Response response) {
+        if (!response.isSuccess()) {
             throw new MemberException(
-                    member, MemberException.Reason.REFUSED, action + ": " + answer.message());
+                    member, MemberException.Reason.REFUSED, action + ": " + response.message());
         }
-        return answer.body();
+        return response.body();
     }
 
-    private Answer exchange(
+    private Response exchange(
             String method,
             String path,
             String accept,
             @Nullable String contentType,
             @Nullable Document body) {
-        HttpRequest request = request(method, path, accept, contentType, body);
+        HttpRequest request = buildRequest(method, path, accept, contentType, body);
         CompletableFuture<HttpResponse<byte[]>> pending;
         try {
             pending = client.getHttpClient().sendAsync(request, byte[].class);
@@ -114,7 +114,7 @@ public final class MemberApi {
         }
         try {
             HttpResponse<byte[]> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new Answer(response.code(), parse(response.body()));
+            return new Response(response.code(), parse(response.body()));
         } catch (ExecutionException e) {
             throw unreachable(describe(e), e);
         } catch (TimeoutException e) {
@@ -135,24 +135,24 @@ public final class MemberApi {
  */
     List<Document> list(String path, String query, ApiCatalog.Resource resource) {
         List<Document> items = new ArrayList<>();
-        String next = "";
+        String continueToken = "";
         long bytes = 0;
         do {
-            Answer page =
+            Response page =
                     get(
                             path
                                     + "?limit=500"
                                     + query
-                                    + (next.isEmpty()
+                                    + (continueToken.isEmpty()
                                             ? ""
                                             : "&continue="
                                                     + URLEncoder.encode(
-                                                            next, StandardCharsets.UTF_8)));
+                                                            continueToken, StandardCharsets.UTF_8)));
             if (!page.isSuccess()) {
                 throw refused("list " + resource.type(), page);
             }
             bytes += page.body().treeBytes();
-            if (bytes > MemberClients.MEMORY_PER_MEMBER_BYTES) {
+            if (bytes > MemberClientFactory.MEMORY_PER_MEMBER_BYTES) {
                 throw new MemberException(
                         member,
                         MemberException.Reason.REFUSED,
@@ -169,19 +169,19 @@ public final class MemberApi {
                                     root.put("kind", resource.kind());
                                 }));
             }
-            next = page.body().text("metadata", "continue");
-        } while (!next.isEmpty());
+            continueToken = page.body().text("metadata", "continue");
+        } while (!continueToken.isEmpty());
         return items;
     }
 
-    MemberException refused(String what, Answer answer) {
+    MemberException refused(String action, Response response) {
         return new MemberException(
                 member,
                 MemberException.Reason.REFUSED,
-                what + ": " + Remedies.explain(answer.code(), answer.message()));
+                action + ": " + RemediationHints.withHint(response.code(), response.message()));
     }
 
-    private HttpRequest request(
+    private HttpRequest buildRequest(
             String method,
             String path,
             String accept,
@@ -227,14 +227,14 @@ public final class MemberApi {
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        String words =
+        String message =
                 cause instanceof NotSslRecordException
                         ? "the endpoint does not speak TLS"
                         : cause.getMessage() == null
                                 ? cause.getClass().getSimpleName()
                                 : cause.getMessage();
         URL endpoint = client.getMasterUrl();
-        return words.contains(endpoint.getHost()) ? words : endpoint + ": " + words;
+        return message.contains(endpoint.getHost()) ? message : endpoint + ": " + message;
     }
 
     private MemberException unreachable(String message, Throwable cause) {

@@ -2,7 +2,7 @@ package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A connection to one member cluster, with API discovery, reads, and writes that are fenced by the leader's term. Calls block, and throw {@link MemberException} if the member is unreachable or rejects the request. Thread-safe.
  */
 public final class MemberConnection implements AutoCloseable {
-    private static final int CONFLICT_RETRIES = 4;
+    private static final int MAX_CONFLICT_ATTEMPTS = 4;
     private static final String JSON = "application/json";
 
     /**
@@ -40,7 +40,7 @@ public final class MemberConnection implements AutoCloseable {
     private final ClusterName member;
     private final KubernetesClient client;
     private final MemberApi api;
-    private final ConcurrentHashMap<Namespace, Boolean> namespacesSeen = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Namespace, Boolean> knownNamespaces = new ConcurrentHashMap<>();
     private volatile ApiCatalog catalog = ApiCatalog.EMPTY;
 
     public MemberConnection(ClusterName member, KubernetesClient client, Duration requestTimeout) {
@@ -75,16 +75,16 @@ public final class MemberConnection implements AutoCloseable {
  * Runs API discovery and caches the result. This takes two requests, plus one per group version on servers before Kubernetes 1.26.
  */
     public ApiCatalog discover() {
-        Document core = required("api", ApiCatalog.AGGREGATED);
-        Document groups = required("apis", ApiCatalog.AGGREGATED);
+        Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
+        Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         List<ApiCatalog.Resource> resources = new ArrayList<>();
         if (ApiCatalog.isAggregated(core) && ApiCatalog.isAggregated(groups)) {
             resources.addAll(ApiCatalog.readAggregated(core));
             resources.addAll(ApiCatalog.readAggregated(groups));
         } else {
-            resources.addAll(ApiCatalog.read(required("api/v1", JSON)));
-            for (String version : versions(required("apis", JSON))) {
-                resources.addAll(groupVersion(version));
+            resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
+            for (String version : groupVersions(getDiscoveryDocument("apis", JSON))) {
+                resources.addAll(discoverGroupVersion(version));
             }
         }
         ApiCatalog found = new ApiCatalog(resources);
@@ -95,13 +95,13 @@ public final class MemberConnection implements AutoCloseable {
     /**
  * Discovers one group version, and keeps its cached resources on failure. A broken aggregated API, such as metrics-server, must not hide the other groups.
  */
-    private List<ApiCatalog.Resource> groupVersion(String version) {
+    private List<ApiCatalog.Resource> discoverGroupVersion(String version) {
         try {
-            return ApiCatalog.read(required("apis/" + version, JSON));
+            return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
         } catch (MemberException e) {
-            required("api", JSON); // throws if the whole server is failing
+            getDiscoveryDocument("api", JSON); // throws if the whole server is failing
             return catalog.resources().stream()
-                    .filter(known -> known.apiVersion().equals(version))
+                    .filter(resource -> resource.apiVersion().equals(version))
                     .toList();
         }
     }
@@ -109,15 +109,15 @@ public final class MemberConnection implements AutoCloseable {
     /**
  * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred version first.
  */
-    private static List<String> versions(Document list) {
+    private static List<String> groupVersions(Document list) {
         List<String> versions = new ArrayList<>();
         for (JsonNode group : list.items("groups")) {
-            Set<String> ofGroup = new LinkedHashSet<>();
-            ofGroup.add(group.path("preferredVersion").path("groupVersion").asText());
+            Set<String> versionsOfGroup = new LinkedHashSet<>();
+            versionsOfGroup.add(group.path("preferredVersion").path("groupVersion").asText());
             group.path("versions")
-                    .forEach(version -> ofGroup.add(version.path("groupVersion").asText()));
-            ofGroup.remove("");
-            versions.addAll(ofGroup);
+                    .forEach(version -> versionsOfGroup.add(version.path("groupVersion").asText()));
+            versionsOfGroup.remove("");
+            versions.addAll(versionsOfGroup);
         }
         return versions;
     }
@@ -158,11 +158,11 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Inspects the live object before it is overwritten or deleted. */
     @FunctionalInterface
-    public interface Guard {
-        Guard NONE = existing -> Optional.empty();
+    public interface WriteGuard {
+        WriteGuard NONE = existing -> Optional.empty();
 
         /** Returns the reason to leave the object alone, or empty if it may be written. */
-        Optional<String> refusal(Document existing);
+        Optional<String> reasonToRefuse(Document existing);
 
         /** Returns true if an apply may replace values that other field managers have set. */
         default boolean mayForce(Document existing) {
@@ -172,7 +172,7 @@ public final class MemberConnection implements AutoCloseable {
         /**
          * Returns the body to write over {@code existing}, with the values that the member owns.
          */
-        default Document retain(Document body, Document existing) {
+        default Document retainMemberFields(Document body, Document existing) {
             return body;
         }
     }
@@ -180,7 +180,7 @@ public final class MemberConnection implements AutoCloseable {
     /**
      * @see dev.portolan.model.cluster.MemberPort#apply
      */
-    public Document apply(Document object, Term term, Guard guard) {
+    public Document apply(Document object, Term term, WriteGuard guard) {
         ResourceKey key =
                 new ResourceKey(resource(object).type(), object.namespace(), object.name());
         return apply(object, get(key), term, guard);
@@ -192,41 +192,41 @@ public final class MemberConnection implements AutoCloseable {
      *
      * @param cached the object in the informer cache; empty if it is not there
      */
-    public Document apply(Document object, Optional<Document> cached, Term term, Guard guard) {
+    public Document apply(Document object, Optional<Document> cached, Term term, WriteGuard guard) {
         ApiCatalog.Resource resource = resource(object);
         String path = resource.path(object.namespace().name(), object.name());
-        String what =
+        String action =
                 "apply "
                         + object.kind()
                         + " "
                         + (resource.namespaced() ? object.namespace() + "/" : "")
                         + object.name();
-        boolean createsNamespace = resource.namespaced() && !Marks.isImport(object);
+        boolean createsNamespace = resource.namespaced() && !ManagedMetadata.isImport(object);
         if (createsNamespace) {
             ensureNamespace(object.namespace());
         }
-        MemberApi.Answer answer = new MemberApi.Answer(409, Document.empty());
-        for (int attempt = 0; attempt < CONFLICT_RETRIES; attempt++) {
-            Optional<Document> existing = attempt == 0 ? cached : read(path, what);
-            existing.filter(found -> Marks.sameFederation(found, object))
-                    .ifPresent(found -> requireTerm(found, term, what));
+        MemberApi.Response response = new MemberApi.Response(409, Document.empty());
+        for (int attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
+            Optional<Document> existing = attempt == 0 ? cached : read(path, action);
+            existing.filter(found -> ManagedMetadata.haveSameFederation(found, object))
+                    .ifPresent(found -> requireNoNewerTerm(found, term, action));
             existing.ifPresent(found -> requireAllowed(found, guard));
-            Document body = existing.map(found -> guard.retain(object, found)).orElse(object);
+            Document body = existing.map(found -> guard.retainMemberFields(object, found)).orElse(object);
             boolean force = existing.map(guard::mayForce).orElse(true);
-            answer = ServerSideApply.send(api, path, fenced(body, existing, term), force);
-            if (answer.isSuccess()) {
+            response = ServerSideApplyRequests.send(api, path, withFencing(body, existing, term), force);
+            if (response.isSuccess()) {
                 return object.has("status")
-                        ? withStatus(path, object, answer.body(), what)
-                        : answer.body();
+                        ? applyStatusSubresource(path, object, response.body(), action)
+                        : response.body();
             }
-            if (answer.code() == 404 && createsNamespace) {
-                namespacesSeen.remove(object.namespace());
+            if (response.code() == 404 && createsNamespace) {
+                knownNamespaces.remove(object.namespace());
                 ensureNamespace(object.namespace());
-            } else if (answer.code() != 409 || ServerSideApply.isFieldConflict(answer)) {
-                throw api.refused(what, answer);
+            } else if (response.code() != 409 || ServerSideApplyRequests.isFieldConflict(response)) {
+                throw api.refused(action, response);
             }
         }
-        throw api.refused(what, answer);
+        throw api.refused(action, response);
     }
 
     /**
@@ -234,34 +234,34 @@ public final class MemberConnection implements AutoCloseable {
  */
     public void applyStatus(ResourceKey key, Document object) {
         ApiCatalog.Resource resource = resource(key.type());
-        Document seen =
+        Document observed =
                 object.edit(root -> {
                     root.put("apiVersion", resource.apiVersion());
                     root.put("kind", resource.kind());
                 });
-        String what = "apply the status of " + key;
-        MemberApi.Answer answer =
-                sendStatus(resource.path(key.namespace().name(), key.name()), seen, seen);
-        if (!answer.isSuccess()) {
-            throw api.refused(what, answer);
+        String action = "apply the status of " + key;
+        MemberApi.Response response =
+                sendStatus(resource.path(key.namespace().name(), key.name()), observed, observed);
+        if (!response.isSuccess()) {
+            throw api.refused(action, response);
         }
     }
 
     /**
  * Applies the status after the object. A 404 means that the kind has no status subresource, so the first apply already stored the status.
  */
-    private Document withStatus(String path, Document object, Document applied, String what) {
-        MemberApi.Answer answer = sendStatus(path, object, applied);
-        if (answer.code() == 404) {
+    private Document applyStatusSubresource(String path, Document object, Document applied, String action) {
+        MemberApi.Response response = sendStatus(path, object, applied);
+        if (response.code() == 404) {
             return applied;
         }
-        if (!answer.isSuccess()) {
-            throw api.refused(what + " (status)", answer);
+        if (!response.isSuccess()) {
+            throw api.refused(action + " (status)", response);
         }
-        return answer.body();
+        return response.body();
     }
 
-    private MemberApi.Answer sendStatus(String path, Document object, Document seen) {
+    private MemberApi.Response sendStatus(String path, Document object, Document observed) {
         var body =
                 Json.mapper()
                         .createObjectNode()
@@ -270,38 +270,38 @@ public final class MemberConnection implements AutoCloseable {
         body.withObject("/metadata")
                 .put("name", object.name())
                 .put("namespace", object.namespace().name())
-                .put("resourceVersion", seen.text("metadata", "resourceVersion"));
+                .put("resourceVersion", observed.text("metadata", "resourceVersion"));
         body.set("status", object.at("status").deepCopy());
-        return ServerSideApply.send(api, path + "/status", Document.owning(body), true);
+        return ServerSideApplyRequests.send(api, path + "/status", Document.wrap(body), true);
     }
 
     /**
      * @see dev.portolan.model.cluster.MemberPort#delete
      */
-    public void delete(ResourceKey key, Term term, Guard guard) {
+    public void delete(ResourceKey key, Term term, WriteGuard guard) {
         String path = resource(key.type()).path(key.namespace().name(), key.name());
-        String what = "delete " + key;
-        MemberApi.Answer answer = new MemberApi.Answer(409, Document.empty());
-        for (int attempt = 0; attempt < CONFLICT_RETRIES; attempt++) {
-            Optional<Document> existing = read(path, what);
+        String action = "delete " + key;
+        MemberApi.Response response = new MemberApi.Response(409, Document.empty());
+        for (int attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
+            Optional<Document> existing = read(path, action);
             if (existing.isEmpty() || existing.get().has("metadata", "deletionTimestamp")) {
                 return;
             }
             requireAllowed(existing.get(), guard);
-            requireTerm(existing.get(), term, what);
-            answer = api.send("DELETE", path, "application/json", deleteOptions(existing.get()));
-            if (answer.isSuccess() || answer.code() == 404) {
+            requireNoNewerTerm(existing.get(), term, action);
+            response = api.send("DELETE", path, "application/json", deleteOptions(existing.get()));
+            if (response.isSuccess() || response.code() == 404) {
                 return;
             }
-            if (answer.code() != 409) {
-                throw api.refused(what, answer);
+            if (response.code() != 409) {
+                throw api.refused(action, response);
             }
         }
-        throw api.refused(what, answer);
+        throw api.refused(action, response);
     }
 
     private void ensureNamespace(Namespace namespace) {
-        if (namespacesSeen.containsKey(namespace)) {
+        if (knownNamespaces.containsKey(namespace)) {
             return;
         }
         if (read("api/v1/namespaces/" + namespace, "get namespace " + namespace).isEmpty()) {
@@ -311,35 +311,35 @@ public final class MemberConnection implements AutoCloseable {
                             .put("apiVersion", "v1")
                             .put("kind", "Namespace");
             content.withObject("/metadata").put("name", namespace.name());
-            MemberApi.Answer answer =
+            MemberApi.Response response =
                     api.send(
                             "POST",
                             "api/v1/namespaces",
                             "application/json",
-                            Document.owning(content));
-            if (!answer.isSuccess() && answer.code() != 409) {
-                throw api.refused("create namespace " + namespace, answer);
+                            Document.wrap(content));
+            if (!response.isSuccess() && response.code() != 409) {
+                throw api.refused("create namespace " + namespace, response);
             }
         }
-        namespacesSeen.put(namespace, true);
+        knownNamespaces.put(namespace, true);
     }
 
-    private Optional<Document> read(String path, String what) {
-        return found(api.get(path), what);
+    private Optional<Document> read(String path, String action) {
+        return bodyIfFound(api.get(path), action);
     }
 
-    private Optional<Document> found(MemberApi.Answer answer, String what) {
-        if (answer.code() == 404) {
+    private Optional<Document> bodyIfFound(MemberApi.Response response, String action) {
+        if (response.code() == 404) {
             return Optional.empty();
         }
-        if (!answer.isSuccess()) {
-            throw api.refused(what, answer);
+        if (!response.isSuccess()) {
+            throw api.refused(action, response);
         }
-        return Optional.of(answer.body());
+        return Optional.of(response.body());
     }
 
-    private Document required(String path, String accept) {
-        return found(api.get(path, accept), "discover " + path)
+    private Document getDiscoveryDocument(String path, String accept) {
+        return bodyIfFound(api.get(path, accept), "discover " + path)
                 .orElseThrow(() ->
                         new MemberException(
                                 member,
@@ -347,26 +347,26 @@ public final class MemberConnection implements AutoCloseable {
                                 "discover " + path + ": not found (HTTP 404)"));
     }
 
-    private void requireTerm(Document existing, Term term, String what) {
-        Optional<Term> other = Marks.term(existing);
-        if (other.isPresent() && other.get().compareTo(term) > 0) {
+    private void requireNoNewerTerm(Document existing, Term term, String action) {
+        Optional<Term> liveTerm = ManagedMetadata.term(existing);
+        if (liveTerm.isPresent() && liveTerm.get().compareTo(term) > 0) {
             throw new MemberException(
                     member,
                     MemberException.Reason.FENCED,
-                    what + ": was written in term " + other.get().value() + ", which is newer than this leader's term " + term.value());
+                    action + ": was written in term " + liveTerm.get().value() + ", which is newer than this leader's term " + term.value());
         }
     }
 
-    private void requireAllowed(Document existing, Guard guard) {
-        Optional<String> refusal = guard.refusal(existing);
+    private void requireAllowed(Document existing, WriteGuard guard) {
+        Optional<String> refusal = guard.reasonToRefuse(existing);
         if (refusal.isPresent()) {
             throw new MemberException(member, MemberException.Reason.REFUSED, refusal.get());
         }
     }
 
-    private static Document fenced(Document object, Optional<Document> existing, Term term) {
+    private static Document withFencing(Document object, Optional<Document> existing, Term term) {
         return object.edit(root -> {
-            root.withObject("/metadata/annotations").put(Marks.TERM, Long.toString(term.value()));
+            root.withObject("/metadata/annotations").put(ManagedMetadata.TERM, Long.toString(term.value()));
             root.withObject("/metadata")
                     .put(
                             "resourceVersion",
@@ -385,12 +385,12 @@ public final class MemberConnection implements AutoCloseable {
         options.withObject("/preconditions")
                 .put("uid", existing.uid())
                 .put("resourceVersion", existing.text("metadata", "resourceVersion"));
-        return Document.owning(options);
+        return Document.wrap(options);
     }
 
-    private MemberException notServed(String what) {
+    private MemberException notServed(String action) {
         return new MemberException(
-                member, MemberException.Reason.REFUSED, Remedies.notServed(what));
+                member, MemberException.Reason.REFUSED, RemediationHints.notServed(action));
     }
 
     @Override

@@ -6,23 +6,23 @@ import java.util.Optional;
  * What opens a member's API: a bearer token, a client certificate with its key, or a user's name
  * and password, and the authority that signed the server's certificate. All PEM.
  *
- * @param authority empty where the system's authorities are to be trusted
+ * @param caCertificate empty where the system's authorities are to be trusted
  * @param serverName the name in the server's certificate; empty for the endpoint's host
  */
 public record MemberCredentials(
-        Optional<String> authority,
+        Optional<String> caCertificate,
         Optional<String> token,
-        Optional<ClientCertificate> client,
-        Optional<Login> login,
+        Optional<ClientCertificate> clientCertificate,
+        Optional<BasicAuth> basicAuth,
         Optional<String> serverName) {
     /**
  * Creates credentials without basic authentication.
  */
     public MemberCredentials(
-            Optional<String> authority,
+            Optional<String> caCertificate,
             Optional<String> token,
-            Optional<ClientCertificate> client) {
-        this(authority, token, client, Optional.empty(), Optional.empty());
+            Optional<ClientCertificate> clientCertificate) {
+        this(caCertificate, token, clientCertificate, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -38,7 +38,7 @@ public record MemberCredentials(
     /**
  * The credentials for HTTP basic authentication (RFC 7617).
  */
-    public record Login(String user, String password) {
+    public record BasicAuth(String user, String password) {
         @Override
         public String toString() {
             return "BasicAuth[user=" + user + ", password not shown]";

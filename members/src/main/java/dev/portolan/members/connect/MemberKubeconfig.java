@@ -2,7 +2,7 @@ package dev.portolan.members.connect;
 
 import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.MemberCredentials.ClientCertificate;
-import dev.portolan.members.connect.MemberCredentials.Login;
+import dev.portolan.members.connect.MemberCredentials.BasicAuth;
 import dev.portolan.model.net.Pem;
 
 import java.net.URI;
@@ -25,11 +25,11 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
     /**
      * Reads a kubeconfig in YAML or JSON.
      *
-     * @throws IllegalArgumentException with a message that begins with {@code where} and quotes no
+     * @throws IllegalArgumentException with a message that begins with {@code location} and quotes no
      *     credential
      */
-    static MemberKubeconfig read(String where, String text) {
-        var reader = new KubeconfigReader().add(where, text);
+    static MemberKubeconfig read(String location, String text) {
+        var reader = new KubeconfigReader().add(location, text);
         Section context =
                 reader.require(
                         "context", reader.currentContext().orElseGet(() -> onlyContext(reader)));
@@ -39,20 +39,20 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
         refuseUnsupportedFields(cluster, user);
         var credentials =
                 new MemberCredentials(
-                        pem(cluster, "certificate-authority", Pem::certificates),
+                        pem(cluster, "certificate-authority", Pem::parseCertificates),
                         inline(user, "token", "tokenFile"),
                         clientCertificate(user),
                         login(user),
                         text(cluster, "tls-server-name"));
         if (credentials.token().isEmpty()
-                && credentials.client().isEmpty()
-                && credentials.login().isEmpty()) {
+                && credentials.clientCertificate().isEmpty()
+                && credentials.basicAuth().isEmpty()) {
             throw new IllegalArgumentException(
                     user
                             + " has no credentials: it needs a token, or client-certificate-data"
                             + " and client-key-data, or username and password");
         }
-        if (credentials.token().isPresent() && credentials.login().isPresent()) {
+        if (credentials.token().isPresent() && credentials.basicAuth().isPresent()) {
             throw new IllegalArgumentException(user + " has a token and a password: remove one");
         }
         return new MemberKubeconfig(server, credentials);
@@ -105,8 +105,8 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
     }
 
     private static Optional<ClientCertificate> clientCertificate(Section user) {
-        Optional<String> certificate = pem(user, "client-certificate", Pem::certificates);
-        Optional<String> key = pem(user, "client-key", Pem::privateKey);
+        Optional<String> certificate = pem(user, "client-certificate", Pem::parseCertificates);
+        Optional<String> key = pem(user, "client-key", Pem::parsePrivateKey);
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException(
                     user + " needs both client-certificate-data and client-key-data, or neither");
@@ -114,22 +114,22 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
         return certificate.map(pem -> new ClientCertificate(pem, key.orElseThrow()));
     }
 
-    private static Optional<Login> login(Section user) {
+    private static Optional<BasicAuth> login(Section user) {
         Optional<String> name = text(user, "username");
         if (name.isPresent() != user.fields().hasNonNull("password")) {
             throw new IllegalArgumentException(
                     user + " needs both username and password, or neither");
         }
-        return name.map(login -> new Login(login, user.text("password")));
+        return name.map(login -> new BasicAuth(login, user.text("password")));
     }
 
     /** Returns the decoded {@code FIELD-data}, once {@code parser} has accepted it. */
     private static Optional<String> pem(
             Section section, String field, BiConsumer<String, String> parser) {
-        String where = section + ": " + field + "-data";
+        String location = section + ": " + field + "-data";
         Optional<String> pem =
-                inline(section, field + "-data", field).map(data -> Base64Text.decode(where, data));
-        pem.ifPresent(text -> parser.accept(where, text));
+                inline(section, field + "-data", field).map(data -> Base64Text.decode(location, data));
+        pem.ifPresent(text -> parser.accept(location, text));
         return pem;
     }
 

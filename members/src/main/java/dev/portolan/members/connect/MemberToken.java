@@ -16,7 +16,7 @@ public record MemberToken(String value, Instant renewAfter) {
     public static final String TOKEN_KEY = "token";
 
     /** The key of the member's certificate authority in its Secret. */
-    public static final String AUTHORITY_KEY = "ca.crt";
+    public static final String CA_CERTIFICATE_KEY = "ca.crt";
 
     /** The key of {@link #renewAfter}; the leader renews only tokens whose Secret has it. */
     public static final String RENEW_AFTER_KEY = "renew-after";
@@ -29,7 +29,7 @@ public record MemberToken(String value, Instant renewAfter) {
      *
      * @throws MemberException if the member refuses or does not answer
      */
-    public static MemberToken request(MemberConnection member, Duration lifetime, Instant now) {
+    public static MemberToken request(MemberConnection connection, Duration lifetime, Instant now) {
         Document request =
                 Document.empty()
                         .edit(root ->
@@ -37,16 +37,16 @@ public record MemberToken(String value, Instant renewAfter) {
                                         .put("kind", "TokenRequest")
                                         .withObject("/spec")
                                         .put("expirationSeconds", lifetime.toSeconds()));
-        MemberApi.Answer answer = member.api().send("POST", PATH, "application/json", request);
-        String token = answer.body().text("status", "token");
-        if (!answer.isSuccess() || token.isEmpty()) {
+        MemberApi.Response response = connection.api().send("POST", PATH, "application/json", request);
+        String token = response.body().text("status", "token");
+        if (!response.isSuccess() || token.isEmpty()) {
             throw new MemberException(
-                    member.member(),
+                    connection.member(),
                     MemberException.Reason.REFUSED,
-                    "request a token: " + answer.message());
+                    "request a token: " + response.message());
         }
         long grantedSeconds =
-                answer.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());
+                response.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());
         return new MemberToken(
                 token, now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
     }

@@ -22,21 +22,21 @@ import java.util.regex.Pattern;
  */
 final class ResponseBudget implements Interceptor {
     /** Text is held as bytes and as a string. */
-    private static final int PER_BYTE = 2;
+    private static final int COST_PER_BYTE = 2;
 
     /**
  * The memory overhead of one parsed JSON value.
  */
-    private static final int PER_VALUE = 32;
+    private static final int COST_PER_VALUE_BYTES = 32;
 
-    private static final int PER_PAGE = 32 * 1024;
+    private static final int COST_PER_PAGE_BYTES = 32 * 1024;
     private static final int PAGE_FRACTION = 4;
     private static final Pattern PAGE_SIZE = Pattern.compile("(?<=[?&]limit=)\\d{1,9}");
 
     private final long maxBytes;
     private final AtomicLong usedBytes = new AtomicLong();
-    private final Map<String, AtomicLong> pagesByPath = new ConcurrentHashMap<>();
-    private final Map<String, Integer> pageSizes = new ConcurrentHashMap<>();
+    private final Map<String, AtomicLong> pagingBytesByPath = new ConcurrentHashMap<>();
+    private final Map<String, Integer> reducedPageSizes = new ConcurrentHashMap<>();
 
     ResponseBudget(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -44,7 +44,7 @@ final class ResponseBudget implements Interceptor {
 
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-        Integer reduced = pageSizes.get(request.uri().getPath());
+        Integer reduced = reducedPageSizes.get(request.uri().getPath());
         if (reduced != null && reduced < pageSize(request.uri())) {
             builder.uri(
                     URI.create(
@@ -66,40 +66,40 @@ final class ResponseBudget implements Interceptor {
         String query = "&" + request.uri().getRawQuery();
         String path = request.uri().getPath();
         if (query.contains("&continue=")) {
-            pagesByPath.computeIfAbsent(path, _ -> new AtomicLong()).addAndGet(PER_PAGE);
-            usedBytes.addAndGet(PER_PAGE);
+            pagingBytesByPath.computeIfAbsent(path, _ -> new AtomicLong()).addAndGet(COST_PER_PAGE_BYTES);
+            usedBytes.addAndGet(COST_PER_PAGE_BYTES);
         } else {
             releasePages(path);
         }
         boolean isWatch = query.contains("&watch=true");
-        return new Meter(next, path, isWatch, isWatch ? 0 : pageSize(request.uri()));
+        return new MeteredConsumer(next, path, isWatch, isWatch ? 0 : pageSize(request.uri()));
     }
 
     private void releasePages(String path) {
-        AtomicLong pages = pagesByPath.remove(path);
+        AtomicLong pages = pagingBytesByPath.remove(path);
         if (pages != null) {
             release(pages);
         }
     }
 
-    private void release(AtomicLong held) {
-        usedBytes.addAndGet(-held.getAndSet(0));
+    private void release(AtomicLong heldBytes) {
+        usedBytes.addAndGet(-heldBytes.getAndSet(0));
     }
 
     /**
  * Charges the chunks of one response to the budget. The chunks arrive sequentially.
  */
-    private final class Meter implements AsyncBody.Consumer<List<ByteBuffer>> {
+    private final class MeteredConsumer implements AsyncBody.Consumer<List<ByteBuffer>> {
         private final AsyncBody.Consumer<List<ByteBuffer>> next;
         private final String path;
         private final boolean isWatch;
         private final int pageSize;
-        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong heldBytes = new AtomicLong();
         private boolean started;
         private boolean inString;
         private boolean escaped;
 
-        Meter(
+        MeteredConsumer(
                 AsyncBody.Consumer<List<ByteBuffer>> next,
                 String path,
                 boolean isWatch,
@@ -119,7 +119,7 @@ final class ResponseBudget implements Interceptor {
             for (ByteBuffer chunk : chunks) {
                 for (int i = chunk.position(); i < chunk.limit(); i++) {
                     if (isWatch && chunk.get(i) == '\n') {
-                        release(held);
+                        release(heldBytes);
                         cost = 0;
                         inString = false;
                         escaped = false;
@@ -128,12 +128,12 @@ final class ResponseBudget implements Interceptor {
                     }
                 }
             }
-            boolean pageTooLarge = held.addAndGet(cost) > maxBytes / PAGE_FRACTION && pageSize > 1;
+            boolean pageTooLarge = heldBytes.addAndGet(cost) > maxBytes / PAGE_FRACTION && pageSize > 1;
             if (pageTooLarge) {
-                pageSizes.put(path, Math.ceilDiv(pageSize, PAGE_FRACTION));
+                reducedPageSizes.put(path, Math.ceilDiv(pageSize, PAGE_FRACTION));
             }
             if (usedBytes.addAndGet(cost) > maxBytes || pageTooLarge) {
-                release(held);
+                release(heldBytes);
                 releasePages(path);
                 var exceeded =
                         new IOException(
@@ -144,7 +144,7 @@ final class ResponseBudget implements Interceptor {
                 throw exceeded;
             }
             if (!started) {
-                var _ = body.done().whenComplete((_, _) -> release(held));
+                var _ = body.done().whenComplete((_, _) -> release(heldBytes));
             }
             started = true;
             next.consume(chunks, body);
@@ -156,8 +156,8 @@ final class ResponseBudget implements Interceptor {
             }
             escaped = inString && !escaped && character == '\\';
             return !inString && (character == ',' || character == '{' || character == '[')
-                    ? PER_VALUE
-                    : PER_BYTE;
+                    ? COST_PER_VALUE_BYTES
+                    : COST_PER_BYTE;
         }
 
         @Override

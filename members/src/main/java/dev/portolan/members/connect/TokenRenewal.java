@@ -5,7 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -35,7 +35,7 @@ public final class TokenRenewal {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
     private final ResourceStore store;
-    private final MemberDirectory directory;
+    private final MemberConnectionRegistry connections;
     private final Leadership leadership;
     private final EventSink events;
     private final InstantSource clock;
@@ -43,12 +43,12 @@ public final class TokenRenewal {
 
     public TokenRenewal(
             ResourceStore store,
-            MemberDirectory directory,
+            MemberConnectionRegistry connections,
             Leadership leadership,
             EventSink events,
             InstantSource clock) {
         this.store = store;
-        this.directory = directory;
+        this.connections = connections;
         this.leadership = leadership;
         this.events = events;
         this.clock = clock;
@@ -60,11 +60,11 @@ public final class TokenRenewal {
             while (true) {
                 Thread.sleep(INTERVAL);
                 retryAfter.values().removeIf(clock.instant()::isAfter);
-                for (ClusterName name : directory.names()) {
-                    if (leadership.leading().isPresent()
+                for (ClusterName name : connections.names()) {
+                    if (leadership.leaderTerm().isPresent()
                             && !retryAfter.containsKey(name)
-                            && directory.find(name).orElse(null)
-                                    instanceof MemberDirectory.Open open) {
+                            && connections.find(name).orElse(null)
+                                    instanceof MemberConnectionRegistry.Open open) {
                         checkMember(name, open.connection());
                     }
                 }
@@ -76,7 +76,7 @@ public final class TokenRenewal {
 
     private void checkMember(ClusterName name, MemberConnection connection) {
         try {
-            store.get(MemberCluster.key(name), ReadLevel.LOCAL)
+            store.get(MemberCluster.key(name), ReadConsistency.LOCAL)
                     .ifPresent(member -> renewIfDue(member, connection));
         } catch (RuntimeException e) {
             LOG.warn("event=token-not-checked member={}", name, e);
@@ -88,7 +88,7 @@ public final class TokenRenewal {
             MemberCluster member = MemberCluster.read(stored.content());
             member.spec()
                     .credentialsRef()
-                    .flatMap(reference -> store.get(reference.key(), ReadLevel.LOCAL))
+                    .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
                     .filter(this::isDue)
                     .ifPresent(secret -> renew(secret, connection));
         } catch (
@@ -107,7 +107,7 @@ public final class TokenRenewal {
     }
 
     private boolean isDue(StoredObject secret) {
-        return new SecretKeys(secret.content())
+        return new SecretData(secret.content())
                 .value(MemberToken.RENEW_AFTER_KEY)
                 .map(Instant::parse)
                 .filter(clock.instant()::isAfter)
@@ -116,7 +116,7 @@ public final class TokenRenewal {
 
     private void renew(StoredObject secret, MemberConnection connection) {
         MemberToken token = MemberToken.request(connection, LIFETIME, clock.instant());
-        Document renewed = new SecretKeys(secret.content()).with(token.secretValues());
+        Document renewed = new SecretData(secret.content()).with(token.secretValues());
         if (store.write(Write.update(secret.key(), renewed, secret.revision()))
                 instanceof WriteOutcome.Written) {
             LOG.info(

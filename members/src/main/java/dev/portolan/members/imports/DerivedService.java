@@ -17,35 +17,35 @@ import java.util.List;
  */
 public final class DerivedService {
     /** Annotation: the IP families of the import, separated by commas. */
-    private static final String IP_FAMILIES = "portolan.dev/ip-families";
+    private static final String IP_FAMILIES_ANNOTATION = "portolan.dev/ip-families";
 
     private DerivedService() {}
 
     /**
  * Builds the Service. It omits {@code trafficDistribution}, because kube-proxy reads only the hints in the EndpointSlices.
  */
-    static ObjectNode of(Exported imported) {
+    static ObjectNode build(MergedExport imported) {
         TrafficSettings traffic = imported.resolution().traffic();
         ObjectNode object =
-                ImportNames.object(
+                ImportNames.newObject(
                         "v1",
                         "Service",
                         imported.service(),
-                        ImportNames.service(imported.service().name()));
+                        ImportNames.serviceName(imported.service().name()));
         object.withObject("/metadata/annotations")
-                .put(IP_FAMILIES, String.join(",", traffic.ipFamilies()));
-        ImportSpec.label(object, imported);
+                .put(IP_FAMILIES_ANNOTATION, String.join(",", traffic.ipFamilies()));
+        ImportSpec.addExportedMetadata(object, imported);
         ObjectNode spec =
                 object.withObject("/spec")
                         .put("type", "ClusterIP")
                         .put("ipFamilyPolicy", "PreferDualStack")
                         .put("internalTrafficPolicy", traffic.internalTrafficPolicy());
-        ImportSpec.affinity(spec, imported.resolution().sessionAffinitySeconds());
+        ImportSpec.setSessionAffinity(spec, imported.resolution().sessionAffinitySeconds());
         spec.set(
                 "ports",
                 Json.array(
                         imported.resolution().ports().stream()
-                                .map(port -> ImportNames.port(imported, port, port.port()))
+                                .map(port -> ImportNames.namedPort(imported, port, port.port()))
                                 .toList()));
         return object;
     }
@@ -54,7 +54,7 @@ public final class DerivedService {
     public static List<String> importIps(Document derived) {
         return importIps(
                 derived,
-                List.of(derived.annotations().getOrDefault(IP_FAMILIES, "IPv4,IPv6").split(",")));
+                List.of(derived.annotations().getOrDefault(IP_FAMILIES_ANNOTATION, "IPv4,IPv6").split(",")));
     }
 
     static List<String> importIps(Document derived, List<String> families) {
@@ -68,9 +68,9 @@ public final class DerivedService {
 
     /** Returns all cluster IPs that a member has allocated to a Service. */
     public static List<String> clusterIps(Document service) {
-        List<String> all =
+        List<String> ips =
                 service.items("spec", "clusterIPs").stream().map(JsonNode::asText).toList();
-        String only = service.text("spec", "clusterIP");
-        return !all.isEmpty() || only.isEmpty() ? all : List.of(only);
+        String primaryIp = service.text("spec", "clusterIP");
+        return !ips.isEmpty() || primaryIp.isEmpty() ? ips : List.of(primaryIp);
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class EndpointTopology {
             Set.of("PreferClose", "PreferSameZone", SAME_NODE);
 
     /** A hint that matches no client. kube-proxy ignores all hints if one endpoint has none. */
-    private static final String REMOTE = "remote.portolan.dev";
+    private static final String REMOTE_HINT = "remote.portolan.dev";
 
     private final MemberCluster importer;
     private final Map<ClusterName, MemberCluster> members;
@@ -27,7 +27,7 @@ final class EndpointTopology {
     private final boolean nodeHints;
 
     EndpointTopology(
-            Exported service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+            MergedExport service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
         this.importer = importer;
         this.members = members;
         String distribution = service.resolution().traffic().trafficDistribution();
@@ -37,14 +37,14 @@ final class EndpointTopology {
                 distribution.equals(SAME_NODE)
                         && service.exporters().stream()
                                 .filter(exporter -> exporter.cluster().equals(importer.name()))
-                                .anyMatch(own ->
-                                        own.traffic().trafficDistribution().equals(SAME_NODE));
+                                .anyMatch(localExport ->
+                                        localExport.traffic().trafficDistribution().equals(SAME_NODE));
     }
 
     /**
- * Adds the topology fields to an EndpointSlice entry. Node names are unique only within a cluster and zone names only within a region, so endpoints from elsewhere get {@link #REMOTE}.
+ * Adds the topology fields to an EndpointSlice entry. Node names are unique only within a cluster and zone names only within a region, so endpoints from elsewhere get {@link #REMOTE_HINT}.
  */
-    void describe(ObjectNode entry, ClusterName source, Endpoint endpoint) {
+    void addTopology(ObjectNode entry, ClusterName source, ServiceEndpoint endpoint) {
         boolean onLocalNode = source.equals(importer.name()) && !endpoint.nodeName().isEmpty();
         if (onLocalNode) {
             entry.put("nodeName", endpoint.nodeName());
@@ -56,12 +56,12 @@ final class EndpointTopology {
             boolean comparable = !endpoint.zone().isEmpty() && sharesRegion(source);
             entry.withArray("/hints/forZones")
                     .addObject()
-                    .put("name", comparable ? endpoint.zone() : REMOTE);
+                    .put("name", comparable ? endpoint.zone() : REMOTE_HINT);
         }
         if (nodeHints) {
             entry.withArray("/hints/forNodes")
                     .addObject()
-                    .put("name", onLocalNode ? endpoint.nodeName() : REMOTE);
+                    .put("name", onLocalNode ? endpoint.nodeName() : REMOTE_HINT);
         }
     }
 

@@ -45,29 +45,29 @@ public final class ExportConditions {
  * The location of a ServiceExport and the state of its Service there.
  * @param member the member that holds the export; empty for a federation-wide export in the control cluster
  */
-    public record Place(Optional<ClusterName> member, ServiceState service) {}
+    public record ExportSource(Optional<ClusterName> member, ServiceState service) {}
 
     /**
  * Returns the export with updated conditions, or empty if they are unchanged.
  */
     public static Optional<Document> next(
-            Document export, Place place, Optional<Exported> exported, Instant now) {
+            Document export, ExportSource source, Optional<MergedExport> merged, Instant now) {
         List<Condition> before = new ArrayList<>();
         export.items("status", "conditions")
                 .forEach(node -> before.add(Json.read(node, Condition.class)));
         List<Condition> after = before;
-        for (Condition condition : conditions(export, place, exported, now)) {
+        for (Condition condition : conditions(export, source, merged, now)) {
             after = condition.mergeInto(after);
         }
-        JsonNode written = Json.array(after);
+        JsonNode conditionsJson = Json.array(after);
         if (export.has("metadata", "generation")) {
-            for (JsonNode condition : written) {
+            for (JsonNode condition : conditionsJson) {
                 ((ObjectNode) condition)
                         .set("observedGeneration", export.at("metadata", "generation"));
             }
         }
         Document changed =
-                export.edit(root -> root.withObject("/status").set("conditions", written));
+                export.edit(root -> root.withObject("/status").set("conditions", conditionsJson));
         return isCurrent(export, before, after) ? Optional.empty() : Optional.of(changed);
     }
 
@@ -76,26 +76,26 @@ public final class ExportConditions {
         long generation = export.at("metadata", "generation").asLong();
         return Set.copyOf(after).equals(Set.copyOf(before))
                 && export.items("status", "conditions").stream()
-                        .allMatch(one -> one.path("observedGeneration").asLong() == generation);
+                        .allMatch(condition -> condition.path("observedGeneration").asLong() == generation);
     }
 
     private static List<Condition> conditions(
-            Document export, Place place, Optional<Exported> exported, Instant now) {
-        Optional<Exported> here = exported.filter(service -> isAmong(place, service));
-        boolean conflicting = exported.isPresent() && !conflicts(exported.get()).isEmpty();
+            Document export, ExportSource source, Optional<MergedExport> merged, Instant now) {
+        Optional<MergedExport> contributedTo = merged.filter(service -> contributesTo(source, service));
+        boolean conflicting = merged.isPresent() && !conflicts(merged.get()).isEmpty();
         return List.of(
-                valid(export, place, here, now),
-                ready(place, here, now),
+                validCondition(export, source, contributedTo, now),
+                readyCondition(source, contributedTo, now),
                 Condition.of(
                         "Conflict",
                         conflicting,
-                        conflicting ? reasons(exported.get()) : "NoConflicts",
-                        conflicting ? messages(exported.get()) : "all exports of this name agree",
+                        conflicting ? conflictReasons(merged.get()) : "NoConflicts",
+                        conflicting ? conflictMessages(merged.get()) : "all exports of this name agree",
                         now));
     }
 
-    private static Condition valid(
-            Document export, Place place, Optional<Exported> here, Instant now) {
+    private static Condition validCondition(
+            Document export, ExportSource source, Optional<MergedExport> contributedTo, Instant now) {
         if (export.namespace().isSystem()) {
             return Condition.of(
                     "Valid",
@@ -106,19 +106,19 @@ public final class ExportConditions {
                             + " cannot be exported; use another namespace",
                     now);
         }
-        if (here.isPresent() || place.service() == ServiceState.EXPORTABLE) {
-            List<String> leftOut = ExportedMetadata.leftOut(export);
+        if (contributedTo.isPresent() || source.service() == ServiceState.EXPORTABLE) {
+            List<String> ignoredMetadata = ExportedMetadata.rejectedEntries(export);
             return Condition.of(
                     "Valid",
                     true,
                     "Valid",
                     "there is a Service to export"
-                            + (leftOut.isEmpty()
+                            + (ignoredMetadata.isEmpty()
                                     ? ""
-                                    : "; its imports cannot have " + String.join(", ", leftOut)),
+                                    : "; its imports cannot have " + String.join(", ", ignoredMetadata)),
                     now);
         }
-        return place.service() == ServiceState.EXTERNAL_NAME
+        return source.service() == ServiceState.EXTERNAL_NAME
                 ? Condition.of(
                         "Valid",
                         false,
@@ -129,18 +129,18 @@ public final class ExportConditions {
                         "Valid",
                         false,
                         "NoService",
-                        place.member()
+                        source.member()
                                 .map(member -> "there is no Service of this name in " + member)
                                 .orElse("no member has a Service of this name"),
                         now);
     }
 
-    private static Condition ready(Place place, Optional<Exported> here, Instant now) {
-        if (here.isEmpty()) {
+    private static Condition readyCondition(ExportSource source, Optional<MergedExport> contributedTo, Instant now) {
+        if (contributedTo.isEmpty()) {
             return Condition.of("Ready", false, "Pending", "there is nothing to export yet", now);
         }
-        boolean leftOut = place.member().filter(here.get().resolution()::excludes).isPresent();
-        return leftOut
+        boolean excluded = source.member().filter(contributedTo.get().resolution()::excludes).isPresent();
+        return excluded
                 ? Condition.of(
                         "Ready",
                         false,
@@ -152,39 +152,39 @@ public final class ExportConditions {
                         true,
                         "Exported",
                         "exported by "
-                                + here.get().clusters().stream()
+                                + contributedTo.get().clusters().stream()
                                         .map(ClusterName::value)
                                         .collect(Collectors.joining(", ")),
                         now);
     }
 
-    private static boolean isAmong(Place place, Exported service) {
-        return place.member().isEmpty()
-                || service.clusters().contains(place.member().get())
-                || service.resolution().excludes(place.member().get());
+    private static boolean contributesTo(ExportSource source, MergedExport service) {
+        return source.member().isEmpty()
+                || service.clusters().contains(source.member().get())
+                || service.resolution().excludes(source.member().get());
     }
 
-    private static List<Conflict> conflicts(Exported service) {
+    private static List<Conflict> conflicts(MergedExport service) {
         return service.resolution().conflicts();
     }
 
     /**
  * Joins the reasons with commas, as the MCS API specifies.
  */
-    private static String reasons(Exported service) {
+    private static String conflictReasons(MergedExport service) {
         return conflicts(service).stream()
                 .map(conflict -> conflict.field().reason())
                 .distinct()
                 .collect(Collectors.joining(","));
     }
 
-    private static String messages(Exported service) {
-        String all =
+    private static String conflictMessages(MergedExport service) {
+        String joined =
                 conflicts(service).stream()
                         .map(Conflict::message)
                         .collect(Collectors.joining("; "));
-        return all.length() <= MAX_MESSAGE_CHARS
-                ? all
-                : all.substring(0, MAX_MESSAGE_CHARS) + "...";
+        return joined.length() <= MAX_MESSAGE_CHARS
+                ? joined
+                : joined.substring(0, MAX_MESSAGE_CHARS) + "...";
     }
 }

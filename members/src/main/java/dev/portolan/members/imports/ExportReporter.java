@@ -41,20 +41,20 @@ public final class ExportReporter {
     public void report(
             Collection<Document> exports,
             Map<ServiceRef, MemberService> services,
-            List<Exported> exported) {
-        Map<ServiceRef, Exported> byName = new HashMap<>();
-        exported.forEach(service -> byName.put(service.service(), service));
+            List<MergedExport> mergedExports) {
+        Map<ServiceRef, MergedExport> byName = new HashMap<>();
+        mergedExports.forEach(service -> byName.put(service.service(), service));
         for (Document export : exports) {
             ServiceRef ref = new ServiceRef(export.namespace(), export.name());
-            MemberService own = services.get(ref);
-            var place =
-                    new ExportConditions.Place(
+            MemberService localService = services.get(ref);
+            var source =
+                    new ExportConditions.ExportSource(
                             Optional.of(connection.member()),
-                            own == null
+                            localService == null
                                     ? ExportConditions.ServiceState.MISSING
-                                    : ExportConditions.ServiceState.of(own.spec()));
+                                    : ExportConditions.ServiceState.of(localService.spec()));
             ExportConditions.next(
-                            export, place, Optional.ofNullable(byName.get(ref)), clock.instant())
+                            export, source, Optional.ofNullable(byName.get(ref)), clock.instant())
                     .ifPresent(this::write);
         }
     }

@@ -2,7 +2,7 @@ package dev.portolan.members.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ServicePort;
@@ -19,35 +19,35 @@ public final class ImportNames {
     public static final String SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
 
     private static final String PREFIX = "portolan-import-";
-    private static final int LONGEST_SERVICE = 63;
-    private static final int DIGEST = 8;
+    private static final int MAX_SERVICE_NAME_LENGTH = 63;
+    private static final int DIGEST_LENGTH = 8;
 
     private ImportNames() {}
 
     /**
  * Returns the name of the derived Service. It must be a DNS label, so a long name is truncated and ends in a hash.
  */
-    static String service(String imported) {
+    static String serviceName(String imported) {
         String name = PREFIX + imported;
-        if (name.length() <= LONGEST_SERVICE) {
+        if (name.length() <= MAX_SERVICE_NAME_LENGTH) {
             return name;
         }
         String digest = String.format("%08x", imported.hashCode());
-        return name.substring(0, LONGEST_SERVICE - DIGEST - 1) + "-" + digest;
+        return name.substring(0, MAX_SERVICE_NAME_LENGTH - DIGEST_LENGTH - 1) + "-" + digest;
     }
 
     /**
  * Returns the name of the first EndpointSlice for one exporting cluster.
  */
-    static String slice(String imported, ClusterName source) {
-        return service(imported) + "." + source;
+    static String sliceName(String imported, ClusterName source) {
+        return serviceName(imported) + "." + source;
     }
 
     /**
      * Returns a port of the import for the derived Service or its EndpointSlices, which kube-proxy
      * matches by name. If there are several ports, each needs a name.
      */
-    static ServicePort port(Exported service, ServicePort port, int number) {
+    static ServicePort namedPort(MergedExport service, ServicePort port, int number) {
         boolean needsName = port.name().isEmpty() && service.resolution().ports().size() > 1;
         return new ServicePort(
                 needsName ? "p" + port.port() : port.name(),
@@ -59,7 +59,7 @@ public final class ImportNames {
     /**
  * Returns a new object with the metadata that marks it as part of an import.
  */
-    static ObjectNode object(String apiVersion, String kind, ServiceRef imported, String name) {
+    static ObjectNode newObject(String apiVersion, String kind, ServiceRef imported, String name) {
         ObjectNode object =
                 Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
         ObjectNode metadata =
@@ -67,7 +67,7 @@ public final class ImportNames {
                         .put("namespace", imported.namespace().name())
                         .put("name", name);
         metadata.withObject("/labels")
-                .put(Marks.DERIVED, "import")
+                .put(ManagedMetadata.DERIVED, "import")
                 .put(SERVICE_NAME, imported.name());
         return object;
     }

@@ -3,7 +3,7 @@ package dev.portolan.members.imports;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
@@ -36,13 +36,13 @@ public final class ImportPlanner {
     /**
  * Limits one member to an eighth of a namespace's budget, so that imports do not fill its informer caches.
  */
-    private static final int MIN_SHARES = 8;
+    private static final int MIN_BUDGET_DIVISOR = 8;
 
     private final FederationUid federation;
 
     private final long maxBytesPerNamespace;
     private final Consumer<Namespace> onFrozen;
-    private Set<Namespace> frozen = Set.of();
+    private Set<Namespace> frozenNamespaces = Set.of();
 
     /**
  * Creates the planner of one member.
@@ -61,17 +61,17 @@ public final class ImportPlanner {
      *
      * @param namespaces its active namespaces; services are imported only into these
      * @param apis the kinds that it serves, as {@code group/version/Kind}
-     * @param present its objects that belong to this federation
+     * @param liveObjects its objects that belong to this federation
      */
     public record Importer(
             MemberCluster member,
             Set<Namespace> namespaces,
             Set<String> apis,
-            Map<ResourceKey, Document> present) {
+            Map<ResourceKey, Document> liveObjects) {
         public Importer {
             namespaces = Set.copyOf(namespaces);
             apis = Set.copyOf(apis);
-            present = ImmutableCopy.of(present);
+            liveObjects = ImmutableCopy.of(liveObjects);
         }
 
         /**
@@ -85,7 +85,7 @@ public final class ImportPlanner {
 
         private Optional<Document> serviceImport(ServiceRef service) {
             return Optional.ofNullable(
-                    present.get(
+                    liveObjects.get(
                             new ResourceKey(
                                     ResourceType.SERVICE_IMPORTS,
                                     service.namespace(),
@@ -97,8 +97,8 @@ public final class ImportPlanner {
                     new ResourceKey(
                             ResourceType.SERVICES,
                             service.namespace(),
-                            ImportNames.service(service.name()));
-            return Optional.ofNullable(present.get(key))
+                            ImportNames.serviceName(service.name()));
+            return Optional.ofNullable(liveObjects.get(key))
                     .filter(derived -> !DerivedService.clusterIps(derived).isEmpty());
         }
     }
@@ -107,16 +107,16 @@ public final class ImportPlanner {
  * Returns the import objects that the member should have, with federation label and digest.
  * @param members all members of the federation
  */
-    public Map<ResourceKey, Document> derivedFor(
+    public Map<ResourceKey, Document> plan(
             Importer importer,
-            List<Exported> exported,
+            List<MergedExport> mergedExports,
             Map<ClusterName, MemberCluster> members,
             Instant now) {
         Map<ResourceKey, Document> derived = new HashMap<>();
-        long maxBytes = maxBytesPerNamespace / Math.max(MIN_SHARES, members.size());
+        long maxBytes = maxBytesPerNamespace / Math.max(MIN_BUDGET_DIVISOR, members.size());
         Map<Namespace, Long> bytes = new HashMap<>();
         Set<Namespace> oversized = new HashSet<>();
-        for (Exported service : exported) {
+        for (MergedExport service : mergedExports) {
             Namespace namespace = service.service().namespace();
             if (namespace.isSystem()
                     || !importer.namespaces().contains(namespace)
@@ -125,32 +125,32 @@ public final class ImportPlanner {
             }
             Map<ResourceKey, Document> objects = objectsOf(service, importer, members, now);
             derived.putAll(objects);
-            long added = objects.values().stream().mapToLong(Document::treeBytes).sum();
-            if (bytes.merge(namespace, added, Long::sum) > maxBytes) {
+            long addedBytes = objects.values().stream().mapToLong(Document::treeBytes).sum();
+            if (bytes.merge(namespace, addedBytes, Long::sum) > maxBytes) {
                 oversized.add(namespace);
                 freeze(namespace, importer, derived);
             }
         }
-        frozen = oversized;
+        frozenNamespaces = oversized;
         return derived;
     }
 
     private void freeze(
             Namespace namespace, Importer importer, Map<ResourceKey, Document> derived) {
         derived.keySet().removeIf(key -> key.namespace().equals(namespace));
-        importer.present()
+        importer.liveObjects()
                 .forEach((key, object) -> {
-                    if (key.namespace().equals(namespace) && Marks.isImport(object)) {
+                    if (key.namespace().equals(namespace) && ManagedMetadata.isImport(object)) {
                         derived.put(key, object);
                     }
                 });
-        if (!frozen.contains(namespace)) {
+        if (!frozenNamespaces.contains(namespace)) {
             onFrozen.accept(namespace);
         }
     }
 
     private Map<ResourceKey, Document> objectsOf(
-            Exported service,
+            MergedExport service,
             Importer importer,
             Map<ClusterName, MemberCluster> members,
             Instant now) {
@@ -161,7 +161,7 @@ public final class ImportPlanner {
             put(derived, ResourceType.ENDPOINT_SLICES, slice);
         }
         if (!service.headless()) {
-            put(derived, ResourceType.SERVICES, DerivedService.of(service));
+            put(derived, ResourceType.SERVICES, DerivedService.build(service));
         }
         var state =
                 new ImportState(
@@ -189,7 +189,7 @@ public final class ImportPlanner {
     }
 
     private void put(Map<ResourceKey, Document> derived, ResourceType type, ObjectNode object) {
-        Document stamped = Marks.stamp(Document.owning(object), federation);
+        Document stamped = ManagedMetadata.stamp(Document.wrap(object), federation);
         derived.put(new ResourceKey(type, stamped.namespace(), stamped.name()), stamped);
     }
 }

@@ -20,8 +20,8 @@ final class ImportRoutes {
     /**
  * The suitability of an exporter for one importing member, best first.
  */
-    private enum Route {
-        OPEN,
+    private enum RouteQuality {
+        HEALTHY,
         /**
  * The exporting member, or the service in it, is drained.
  */
@@ -29,25 +29,25 @@ final class ImportRoutes {
         /**
  * The exporting member is unknown, or neither Ready nor Serving.
  */
-        SILENT,
+        NOT_SERVING,
         /**
  * The importing member's agent cannot reach the exporter.
  */
-        BROKEN
+        UNREACHABLE
     }
 
     /**
  * Returns the exporters of the best available quality among those with ready endpoints.
  * @param members all members of the federation
  */
-    static Set<ClusterName> open(
+    static Set<ClusterName> selectExporters(
             MemberCluster importer,
             Collection<MemberService.Spec> exporters,
             Map<ClusterName, MemberCluster> members) {
-        Map<ClusterName, Route> routes = new TreeMap<>();
+        Map<ClusterName, RouteQuality> routes = new TreeMap<>();
         for (MemberService.Spec exporter : exporters) {
             if (exporter.readyEndpoints() > 0) {
-                routes.put(exporter.cluster(), route(importer, exporter, members));
+                routes.put(exporter.cluster(), qualityOf(importer, exporter, members));
             }
         }
         return routes.values().stream()
@@ -59,19 +59,19 @@ final class ImportRoutes {
                 .orElse(Set.of());
     }
 
-    private static Route route(
+    private static RouteQuality qualityOf(
             MemberCluster importer,
             MemberService.Spec service,
             Map<ClusterName, MemberCluster> members) {
         ClusterName exporter = service.cluster();
         if (!exporter.equals(importer.name())
                 && importer.status().unreachable().contains(exporter)) {
-            return Route.BROKEN;
+            return RouteQuality.UNREACHABLE;
         }
         MemberCluster member = members.get(exporter);
         if (member == null || !member.isServing()) {
-            return Route.SILENT;
+            return RouteQuality.NOT_SERVING;
         }
-        return member.isDrained() || service.drained() ? Route.DRAINED : Route.OPEN;
+        return member.isDrained() || service.drained() ? RouteQuality.DRAINED : RouteQuality.HEALTHY;
     }
 }

@@ -23,8 +23,8 @@ public final class ImportSpec {
  * Sets the spec and {@code status.clusters}, and adds missing exported labels and annotations. Other fields are unchanged.
  * @param ips the import's virtual IPs in the target cluster; may be empty
  */
-    public static void fill(ObjectNode root, Exported service, List<String> ips) {
-        label(root, service);
+    public static void fill(ObjectNode root, MergedExport service, List<String> ips) {
+        addExportedMetadata(root, service);
         ObjectNode spec =
                 root.withObject("/spec")
                         .put("type", service.headless() ? "Headless" : "ClusterSetIP");
@@ -36,19 +36,19 @@ public final class ImportSpec {
             spec.set(
                     "ipFamilies", Json.array(ips.stream().map(TrafficSettings::familyOf).toList()));
         }
-        affinity(spec, service.resolution().sessionAffinitySeconds());
+        setSessionAffinity(spec, service.resolution().sessionAffinitySeconds());
         ArrayNode clusters = root.withObject("/status").putArray("clusters");
         service.clusters().forEach(cluster -> clusters.addObject().put("cluster", cluster.value()));
     }
 
     /** Adds the exported labels and annotations. */
-    static void label(ObjectNode root, Exported service) {
+    static void addExportedMetadata(ObjectNode root, MergedExport service) {
         ExportedMetadata metadata = service.resolution().metadata();
-        add(root, "/metadata/labels", metadata.labels());
-        add(root, "/metadata/annotations", metadata.annotations());
+        addMissing(root, "/metadata/labels", metadata.labels());
+        addMissing(root, "/metadata/annotations", metadata.annotations());
     }
 
-    private static void add(ObjectNode root, String path, Map<String, String> entries) {
+    private static void addMissing(ObjectNode root, String path, Map<String, String> entries) {
         new TreeMap<>(entries)
                 .forEach((key, value) ->
                         root.withObject(path).putIfAbsent(key, TextNode.valueOf(value)));
@@ -57,7 +57,7 @@ public final class ImportSpec {
     /**
  * Sets the session affinity fields, which are the same in a Service and a ServiceImport.
  */
-    static void affinity(ObjectNode spec, Optional<Integer> seconds) {
+    static void setSessionAffinity(ObjectNode spec, Optional<Integer> seconds) {
         spec.put("sessionAffinity", seconds.isPresent() ? "ClientIP" : "None");
         spec.remove("sessionAffinityConfig");
         seconds.ifPresent(timeout ->

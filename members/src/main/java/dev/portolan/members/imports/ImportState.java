@@ -16,13 +16,13 @@ import java.util.Optional;
  * The state of one import in one member, from which its ServiceImport is built. Pure.
  *
  * @param existing the ServiceImport that the member has
- * @param derived the derived Service, once it has a cluster IP
+ * @param derivedService the derived Service, once it has a cluster IP
  * @param unroutable exporters with neither a gateway nor the member's pod network
  */
 record ImportState(
-        Exported service,
+        MergedExport service,
         Optional<Document> existing,
-        Optional<Document> derived,
+        Optional<Document> derivedService,
         List<ClusterName> unroutable) {
     private static final String READY = "Ready";
 
@@ -34,7 +34,7 @@ record ImportState(
             return Optional.empty();
         }
         ObjectNode object =
-                ImportNames.object(
+                ImportNames.newObject(
                         apiVersion, "ServiceImport", service.service(), service.service().name());
         ImportSpec.fill(object, service, ips());
         object.withObject("/status")
@@ -44,13 +44,13 @@ record ImportState(
     }
 
     private boolean awaitsAddress() {
-        return !service.headless() && derived.isEmpty();
+        return !service.headless() && derivedService.isEmpty();
     }
 
     private List<String> ips() {
-        return service.headless() || derived.isEmpty()
+        return service.headless() || derivedService.isEmpty()
                 ? List.of()
-                : DerivedService.importIps(derived.get(), families());
+                : DerivedService.importIps(derivedService.get(), families());
     }
 
     private List<String> families() {
@@ -69,14 +69,14 @@ record ImportState(
                         .toList();
         Instant since =
                 before.isEmpty()
-                        ? derived.flatMap(Document::createdAt).orElse(service.since())
+                        ? derivedService.flatMap(Document::createdAt).orElse(service.since())
                         : now;
-        return ready(since.truncatedTo(ChronoUnit.SECONDS)).mergeInto(before);
+        return readyCondition(since.truncatedTo(ChronoUnit.SECONDS)).mergeInto(before);
     }
 
-    private Condition ready(Instant since) {
+    private Condition readyCondition(Instant since) {
         if (awaitsAddress()) {
-            String name = ImportNames.service(service.service().name());
+            String name = ImportNames.serviceName(service.service().name());
             return Condition.of(
                     READY, false, "Pending", "Service " + name + " has no cluster IP yet", since);
         }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.service.TrafficSettings;
@@ -27,13 +27,13 @@ final class ImportedSlices {
  */
     private static final int MAX_ENDPOINTS = 1_000;
 
-    private final Exported service;
+    private final MergedExport service;
     private final MemberCluster importer;
     private final Map<ClusterName, MemberCluster> members;
     private final EndpointTopology topology;
 
     ImportedSlices(
-            Exported service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+            MergedExport service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
         this.service = service;
         this.importer = importer;
         this.members = members;
@@ -55,32 +55,32 @@ final class ImportedSlices {
                         .filter(this::isRoutable)
                         .filter(exporter -> !service.resolution().lostEveryPort(exporter.ports()))
                         .toList();
-        Set<ClusterName> preferred = ImportRoutes.open(importer, exporters, members);
+        Set<ClusterName> preferred = ImportRoutes.selectExporters(importer, exporters, members);
         // A drained or unhealthy exporter still serves the ports that no better exporter has.
-        Map<ClusterName, List<ServicePort>> openPorts = new HashMap<>();
+        Map<ClusterName, List<ServicePort>> activePorts = new HashMap<>();
         for (ServicePort port : ports) {
             var backing =
-                    exporters.stream().filter(one -> backingPort(port, one).isPresent()).toList();
-            for (ClusterName open : ImportRoutes.open(importer, backing, members)) {
-                openPorts.computeIfAbsent(open, _ -> new ArrayList<>()).add(port);
+                    exporters.stream().filter(candidate -> backingPort(port, candidate).isPresent()).toList();
+            for (ClusterName active : ImportRoutes.selectExporters(importer, backing, members)) {
+                activePorts.computeIfAbsent(active, _ -> new ArrayList<>()).add(port);
             }
         }
         List<ObjectNode> slices = new ArrayList<>();
         for (MemberService.Spec exporter : exporters) {
             ClusterName source = exporter.cluster();
-            boolean open = preferred.contains(source) || openPorts.containsKey(source);
+            boolean active = preferred.contains(source) || activePorts.containsKey(source);
             for (String family : service.resolution().traffic().ipFamilies()) {
                 slices.addAll(
-                        slices(exporter, family, openPorts.getOrDefault(source, ports), open));
+                        buildSlices(exporter, family, activePorts.getOrDefault(source, ports), active));
             }
         }
         return slices;
     }
 
-    private List<ObjectNode> slices(
-            MemberService.Spec exporter, String family, List<ServicePort> ports, boolean open) {
-        Map<List<ServicePort>, List<Endpoint>> byPorts = new LinkedHashMap<>();
-        for (Endpoint endpoint : targets(exporter)) {
+    private List<ObjectNode> buildSlices(
+            MemberService.Spec exporter, String family, List<ServicePort> ports, boolean active) {
+        Map<List<ServicePort>, List<ServiceEndpoint>> byPorts = new LinkedHashMap<>();
+        for (ServiceEndpoint endpoint : targets(exporter)) {
             if (TrafficSettings.familyOf(endpoint.address()).equals(family)) {
                 byPorts.computeIfAbsent(listeningPorts(exporter, endpoint), _ -> new ArrayList<>())
                         .add(endpoint);
@@ -93,7 +93,7 @@ final class ImportedSlices {
                 endpoints.stream()
                         .skip(from)
                         .limit(MAX_ENDPOINTS)
-                        .forEach(endpoint -> add(slice, exporter.cluster(), endpoint, open));
+                        .forEach(endpoint -> addEndpoint(slice, exporter.cluster(), endpoint, active));
                 slice.set("ports", Json.array(slicePorts(ports, exporter, listening)));
                 slices.add(slice);
             }
@@ -110,17 +110,17 @@ final class ImportedSlices {
         return member != null && importer.sharesPodNetworkWith(member);
     }
 
-    private List<Endpoint> targets(MemberService.Spec exporter) {
+    private List<ServiceEndpoint> targets(MemberService.Spec exporter) {
         if (isDirect(exporter)) {
             return exporter.endpoints();
         }
         boolean anyReady = exporter.readyEndpoints() > 0;
         return exporter.gatewayAddresses().stream()
-                .map(address -> new Endpoint(address, Optional.empty(), anyReady))
+                .map(address -> new ServiceEndpoint(address, Optional.empty(), anyReady))
                 .toList();
     }
 
-    private List<ServicePort> listeningPorts(MemberService.Spec exporter, Endpoint endpoint) {
+    private List<ServicePort> listeningPorts(MemberService.Spec exporter, ServiceEndpoint endpoint) {
         if (!isDirect(exporter) || exporter.targetPorts().isEmpty()) {
             return exporter.ports();
         }
@@ -132,8 +132,8 @@ final class ImportedSlices {
         List<ServicePort> ports = new ArrayList<>();
         for (ServicePort port : imported) {
             backingPort(port, exporter)
-                    .flatMap(own -> own.namesakeIn(listening))
-                    .ifPresent(target -> ports.add(ImportNames.port(service, port, target.port())));
+                    .flatMap(exporterPort -> exporterPort.findSameName(listening))
+                    .ifPresent(target -> ports.add(ImportNames.namedPort(service, port, target.port())));
         }
         return ports;
     }
@@ -144,26 +144,26 @@ final class ImportedSlices {
 
     private ObjectNode emptySlice(ClusterName source, String family, int index) {
         String name =
-                ImportNames.slice(service.service().name(), source)
+                ImportNames.sliceName(service.service().name(), source)
                         + (family.equals("IPv6") ? ".ipv6" : "")
                         + (index > 0 ? "." + (index + 1) : "");
         ObjectNode slice =
-                ImportNames.object("discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
+                ImportNames.newObject("discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
         ObjectNode labels =
                 slice.withObject("/metadata/labels")
                         .put(ImportNames.SOURCE_CLUSTER, source.value())
                         .put("endpointslice.kubernetes.io/managed-by", "portolan");
         if (!service.headless()) {
-            labels.put("kubernetes.io/service-name", ImportNames.service(service.service().name()));
+            labels.put("kubernetes.io/service-name", ImportNames.serviceName(service.service().name()));
         }
         return slice.put("addressType", family);
     }
 
-    private void add(ObjectNode slice, ClusterName source, Endpoint endpoint, boolean open) {
+    private void addEndpoint(ObjectNode slice, ClusterName source, ServiceEndpoint endpoint, boolean active) {
         ObjectNode entry = slice.withArray("/endpoints").addObject();
         entry.withArray("/addresses").add(endpoint.address());
         endpoint.hostname().ifPresent(hostname -> entry.put("hostname", hostname));
-        entry.withObject("/conditions").put("ready", endpoint.ready() && open);
-        topology.describe(entry, source, endpoint);
+        entry.withObject("/conditions").put("ready", endpoint.ready() && active);
+        topology.addTopology(entry, source, endpoint);
     }
 }

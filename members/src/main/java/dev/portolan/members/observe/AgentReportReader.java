@@ -37,7 +37,7 @@ final class AgentReportReader {
             SizeLimit.requireWeight("data", configMap.at("data"), MAX_REPORT_BYTES);
             for (JsonNode entry : entries(configMap, AgentObjects.LATENCY_KEY)) {
                 LatencySample sample = Json.read(entry, LatencySample.class);
-                if (isPossible(sample)) {
+                if (isValid(sample)) {
                     samples.add(sample);
                 } else {
                     problem =
@@ -55,7 +55,7 @@ final class AgentReportReader {
             return new Result(new AgentReport(samples, unreachable, agent), problem);
         } catch (JsonProcessingException | RuntimeException e) {
             return new Result(
-                    AgentReport.NOTHING, "the agent's report does not parse: " + e.getMessage());
+                    AgentReport.EMPTY, "the agent's report does not parse: " + e.getMessage());
         }
     }
 
@@ -64,7 +64,7 @@ final class AgentReportReader {
         return Json.mapper().readTree(json.isEmpty() ? "[]" : json);
     }
 
-    private static boolean isPossible(LatencySample sample) {
+    private static boolean isValid(LatencySample sample) {
         return Double.isFinite(sample.p50Millis())
                 && Double.isFinite(sample.p99Millis())
                 && sample.p50Millis() >= 0

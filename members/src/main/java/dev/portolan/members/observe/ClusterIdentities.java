@@ -6,7 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -40,44 +40,44 @@ public final class ClusterIdentities implements IdentityClaims {
      *
      * @throws MemberException if the cluster refuses or does not answer
      */
-    public static Optional<String> read(MemberConnection cluster) {
-        MemberApi.Answer answer = cluster.api().get("api/v1/namespaces/kube-system");
-        if (answer.code() == 404) {
+    public static Optional<String> readClusterId(MemberConnection cluster) {
+        MemberApi.Response response = cluster.api().get("api/v1/namespaces/kube-system");
+        if (response.code() == 404) {
             return Optional.empty();
         }
-        return Optional.of(cluster.api().require("get namespace kube-system", answer).uid())
+        return Optional.of(cluster.api().requireSuccess("get namespace kube-system", response).uid())
                 .filter(uid -> !uid.isEmpty());
     }
 
     /** Blocks while the store cannot be written. */
     @Override
-    public ClusterName claim(ClusterName member, String id) throws InterruptedException {
-        Optional<ClusterName> holder = tryClaim(member, id);
+    public ClusterName claim(ClusterName member, String clusterId) throws InterruptedException {
+        Optional<ClusterName> holder = tryClaim(member, clusterId);
         while (holder.isEmpty()) {
             Thread.sleep(RETRY_DELAY);
-            holder = tryClaim(member, id);
+            holder = tryClaim(member, clusterId);
         }
         return holder.get();
     }
 
-    private synchronized Optional<ClusterName> tryClaim(ClusterName member, String id) {
-        Optional<StoredObject> own = store.get(MemberCluster.key(member), ReadLevel.LOCAL);
+    private synchronized Optional<ClusterName> tryClaim(ClusterName member, String clusterId) {
+        Optional<StoredObject> claimant = store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
         Optional<StoredObject> holder =
-                own.filter(object -> holds(object, id)).or(() -> holder(id));
-        if (own.isEmpty() || (holder.isPresent() && !holder.equals(own))) {
+                claimant.filter(object -> holds(object, clusterId)).or(() -> findHolder(clusterId));
+        if (claimant.isEmpty() || (holder.isPresent() && !holder.equals(claimant))) {
             return holder.map(object -> new ClusterName(object.key().name()));
         }
-        Document stored = own.get().content();
+        Document stored = claimant.get().content();
         String endpoint = stored.text("spec", "endpoint");
         if (holder.isPresent() && stored.text("status", "endpoint").equals(endpoint)) {
             return Optional.of(member);
         }
         Document claimed =
                 stored.edit(root ->
-                        root.withObject("/status").put("clusterId", id).put("endpoint", endpoint));
+                        root.withObject("/status").put("clusterId", clusterId).put("endpoint", endpoint));
         try {
             WriteOutcome outcome =
-                    store.write(Write.update(own.get().key(), claimed, own.get().revision()));
+                    store.write(Write.update(claimant.get().key(), claimed, claimant.get().revision()));
             return outcome instanceof WriteOutcome.Written ? Optional.of(member) : Optional.empty();
         } catch (StoreException e) {
             LOG.debug("event=cluster-id-not-stored member={} reason={}", member, e.reason());
@@ -85,16 +85,16 @@ public final class ClusterIdentities implements IdentityClaims {
         }
     }
 
-    private Optional<StoredObject> holder(String id) {
+    private Optional<StoredObject> findHolder(String clusterId) {
         return store
-                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadLevel.LOCAL)
+                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
                 .items()
                 .stream()
-                .filter(object -> holds(object, id))
+                .filter(object -> holds(object, clusterId))
                 .findFirst();
     }
 
-    private static boolean holds(StoredObject member, String id) {
-        return member.content().text("status", "clusterId").equals(id);
+    private static boolean holds(StoredObject member, String clusterId) {
+        return member.content().text("status", "clusterId").equals(clusterId);
     }
 }

@@ -22,8 +22,8 @@ final class FleetCacheUsage {
     void update(Namespace namespace, long bytesBefore, long bytesAfter) {
         byNamespace.compute(
                 namespace,
-                (_, known) -> {
-                    Usage before = known == null ? Usage.NONE : known;
+                (_, existing) -> {
+                    Usage before = existing == null ? Usage.NONE : existing;
                     var after =
                             new Usage(
                                     before.bytes() + bytesAfter - bytesBefore,

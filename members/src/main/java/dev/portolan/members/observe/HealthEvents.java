@@ -30,7 +30,7 @@ public final class HealthEvents {
     private final Recorder recorder;
 
     /** The last reason of each condition type. */
-    private final Map<String, String> reasons = new HashMap<>();
+    private final Map<String, String> lastReasons = new HashMap<>();
 
     private Optional<Boolean> ready;
     private String reportProblem = "";
@@ -47,10 +47,10 @@ public final class HealthEvents {
         stored.ifPresent(cluster ->
                 cluster.status()
                         .conditions()
-                        .forEach(condition -> reasons.put(condition.type(), condition.reason())));
+                        .forEach(condition -> lastReasons.put(condition.type(), condition.reason())));
     }
 
-    synchronized void probed(MemberView.Health health) {
+    synchronized void onProbe(MemberView.Health health) {
         if (health.ready().isEmpty()) {
             return;
         }
@@ -67,14 +67,14 @@ public final class HealthEvents {
                         health.message());
             }
         }
-        announce(
+        recordIfChanged(
                 MemberCluster.READY,
-                !isReady && health.contact() != Contact.ANSWERING,
+                !isReady && health.liveness() != ProbeLiveness.ANSWERING,
                 health.reason(),
                 health.message());
         if (isReady) {
             Condition agent = health.agent().condition(Instant.EPOCH);
-            announce(
+            recordIfChanged(
                     agent.type(),
                     health.agent().reason() == AgentHealth.Reason.HeartbeatLost,
                     agent.reason(),
@@ -85,13 +85,13 @@ public final class HealthEvents {
     /**
  * Records a change of the Serving condition, which explains why the workloads of a member that is not Ready stay or move.
  */
-    synchronized void stored(MemberCluster cluster) {
+    synchronized void onStoredStatus(MemberCluster cluster) {
         if (cluster.isReady()) {
-            reasons.remove(MemberCluster.SERVING);
+            lastReasons.remove(MemberCluster.SERVING);
         } else {
             cluster.condition(MemberCluster.SERVING)
                     .ifPresent(serving ->
-                            announce(
+                            recordIfChanged(
                                     serving.type(),
                                     !serving.isTrue(),
                                     serving.reason(),
@@ -99,15 +99,15 @@ public final class HealthEvents {
         }
     }
 
-    synchronized void reportRead(String problem) {
+    synchronized void onAgentReport(String problem) {
         if (!problem.isEmpty() && !problem.equals(reportProblem)) {
             recorder.record(EventSink.Severity.Warning, "ReportQuarantined", problem);
         }
         reportProblem = problem;
     }
 
-    private void announce(String type, boolean warning, String reason, String message) {
-        if (!reason.equals(reasons.put(type, reason))) {
+    private void recordIfChanged(String type, boolean warning, String reason, String message) {
+        if (!reason.equals(lastReasons.put(type, reason))) {
             recorder.record(
                     warning ? EventSink.Severity.Warning : EventSink.Severity.Normal,
                     reason,

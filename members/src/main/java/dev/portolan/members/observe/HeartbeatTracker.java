@@ -15,7 +15,7 @@ final class HeartbeatTracker {
     private final Duration timeout;
 
     private AgentHealth health = AgentHealth.UNKNOWN;
-    private Optional<Instant> renewed = Optional.empty();
+    private Optional<Instant> lastRenewTime = Optional.empty();
     private Instant freshUntil;
 
     /**
@@ -34,16 +34,16 @@ final class HeartbeatTracker {
  * Records a read of the Lease.
  * @param renewTime the Lease's {@code spec.renewTime}; empty if there is no Lease
  */
-    void read(Optional<Instant> renewTime, Instant now) {
-        boolean beat =
+    void recordLease(Optional<Instant> renewTime, Instant now) {
+        boolean hasNewHeartbeat =
                 health.equals(AgentHealth.UNKNOWN)
                         ? renewTime
                                 .filter(time ->
                                         Duration.between(time, now).abs().compareTo(timeout) < 0)
                                 .isPresent()
-                        : !renewTime.equals(renewed);
-        renewed = renewTime;
-        if (beat) {
+                        : !renewTime.equals(lastRenewTime);
+        lastRenewTime = renewTime;
+        if (hasNewHeartbeat) {
             freshUntil = now.plus(timeout);
         }
         AgentHealth.Reason reason =

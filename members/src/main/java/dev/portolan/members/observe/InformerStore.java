@@ -31,7 +31,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
     private static final int BYTES_PER_LISTED_KEY = 96;
 
     private final ResourceType type;
-    private final CacheBudget budget;
+    private final InformerCacheBudget budget;
     private final Function<GenericKubernetesResource, Optional<Document>> reducer;
     private final BooleanSupplier isListing;
     private final Runnable onChange;
@@ -44,7 +44,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
 
     InformerStore(
             ResourceType type,
-            CacheBudget budget,
+            InformerCacheBudget budget,
             Function<GenericKubernetesResource, Optional<Document>> reducer,
             BooleanSupplier isListing,
             Runnable onChange) {
@@ -71,7 +71,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
     synchronized void close() {
         if (!closed) {
             closed = true;
-            objects.forEach((key, object) -> budget.replace(key, object, null));
+            objects.forEach((key, object) -> budget.tryReplace(key, object, null));
         }
     }
 
@@ -97,14 +97,14 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         if (listedKeyBytes > budget.maxBytes()) {
             overflowed = true;
         }
-        replace(parse(key), reducer.apply(object).orElse(null));
+        replace(parseKey(key), reducer.apply(object).orElse(null));
     }
 
     /** Returns null, so that the informer queues no event. */
     @Override
     public @Nullable GenericKubernetesResource remove(String key) {
-        boolean wasCached = objects.containsKey(parse(key));
-        replace(parse(key), null);
+        boolean wasCached = objects.containsKey(parseKey(key));
+        replace(parseKey(key), null);
         if (wasCached) {
             onChange.run();
         }
@@ -113,7 +113,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
 
     @Override
     public @Nullable GenericKubernetesResource get(String key) {
-        return objects.containsKey(parse(key)) ? named(parse(key)) : null;
+        return objects.containsKey(parseKey(key)) ? nameOnlyObject(parseKey(key)) : null;
     }
 
     @Override
@@ -123,7 +123,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
 
     @Override
     public Stream<GenericKubernetesResource> values() {
-        return objects.keySet().stream().map(InformerStore::named);
+        return objects.keySet().stream().map(InformerStore::nameOnlyObject);
     }
 
     @Override
@@ -140,20 +140,20 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         if (closed || overflowed) {
             return;
         }
-        switch (budget.replace(key, objects.get(key), object)) {
-            case COUNTED -> objects.compute(key, (_, _) -> object);
+        switch (budget.tryReplace(key, objects.get(key), object)) {
+            case ACCEPTED -> objects.compute(key, (_, _) -> object);
             case NAMESPACE_FULL -> {}
             case MEMBER_FULL -> overflowed = true;
         }
     }
 
-    private ResourceKey parse(String key) {
+    private ResourceKey parseKey(String key) {
         int slash = key.indexOf('/');
         return new ResourceKey(
                 type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
     }
 
-    private static GenericKubernetesResource named(ResourceKey key) {
+    private static GenericKubernetesResource nameOnlyObject(ResourceKey key) {
         return new GenericKubernetesResourceBuilder()
                 .withNewMetadata()
                 .withNamespace(key.namespace().name())

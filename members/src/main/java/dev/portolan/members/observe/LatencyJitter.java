@@ -12,19 +12,19 @@ public final class LatencyJitter {
     /**
  * A change of the median is jitter if it is below this fraction or below {@link #JITTER_MILLIS}.
  */
-    private static final double JITTER_SHARE = 0.10;
+    private static final double JITTER_FRACTION = 0.10;
 
     private static final double JITTER_MILLIS = 0.5;
 
     private LatencyJitter() {}
 
     /** Returns the new samples, each replaced by its predecessor if they differ only by jitter. */
-    public static List<LatencySample> filter(List<LatencySample> before, List<LatencySample> now) {
-        Map<ClusterName, LatencySample> known = new HashMap<>();
-        before.forEach(sample -> known.put(sample.to(), sample));
-        return now.stream()
+    public static List<LatencySample> filter(List<LatencySample> before, List<LatencySample> measured) {
+        Map<ClusterName, LatencySample> previousByPeer = new HashMap<>();
+        before.forEach(sample -> previousByPeer.put(sample.to(), sample));
+        return measured.stream()
                 .map(sample -> {
-                    LatencySample stored = known.get(sample.to());
+                    LatencySample stored = previousByPeer.get(sample.to());
                     return stored != null && isJitter(stored.p50Millis(), sample.p50Millis())
                             ? stored
                             : sample;
@@ -33,8 +33,8 @@ public final class LatencyJitter {
     }
 
     /** Returns true if two medians, in milliseconds, differ only by jitter. */
-    public static boolean isJitter(double stored, double now) {
-        double moved = Math.abs(stored - now);
-        return moved < JITTER_MILLIS || moved < JITTER_SHARE * stored;
+    public static boolean isJitter(double stored, double measured) {
+        double deltaMillis = Math.abs(stored - measured);
+        return deltaMillis < JITTER_MILLIS || deltaMillis < JITTER_FRACTION * stored;
     }
 }

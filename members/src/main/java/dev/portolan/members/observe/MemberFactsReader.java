@@ -3,11 +3,11 @@ package dev.portolan.members.observe;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
-import dev.portolan.members.apply.Intent;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.MemberFacts;
-import dev.portolan.members.apply.TemplateTypes;
-import dev.portolan.model.cluster.Adoption;
+import dev.portolan.members.apply.ResourceTypeResolver;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -31,7 +31,7 @@ final class MemberFactsReader {
     static MemberFacts read(MemberSnapshot snapshot, FederationUid federation) {
         return new MemberFacts(
                 snapshot.objects().keySet(),
-                snapshot.unwatchable(),
+                snapshot.unwatchableTypes(),
                 autoscalers(snapshot),
                 adoptable(snapshot, federation),
                 BoundClaims.byNamespace(snapshot.all(ResourceType.VOLUME_CLAIMS)));
@@ -42,7 +42,7 @@ final class MemberFactsReader {
         for (Document autoscaler : snapshot.all(ResourceType.AUTOSCALERS)) {
             JsonNode target = autoscaler.at("spec", "scaleTargetRef");
             ResourceType type =
-                    TemplateTypes.of(
+                    ResourceTypeResolver.resolve(
                             target.path("apiVersion").asText(),
                             target.path("kind").asText(),
                             List.of());
@@ -58,14 +58,14 @@ final class MemberFactsReader {
             MemberSnapshot snapshot, FederationUid federation) {
         TreeMap<String, Integer> replicas = new TreeMap<>();
         snapshot.objects().keySet().stream()
-                .filter(type -> Intent.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
+                .filter(type -> DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
                 .flatMap(type -> snapshot.all(type).stream())
                 .filter(object ->
-                        Marks.isOfAnother(object, federation)
+                        ManagedMetadata.isManagedByOtherFederation(object, federation)
                                 && !object.has("metadata", "ownerReferences"))
                 .forEach(object ->
                         replicas.put(
-                                Adoption.id(object.namespace(), object.kind(), object.name()),
+                                WorkloadAdoption.id(object.namespace(), object.kind(), object.name()),
                                 object.at("spec", "replicas").asInt(1)));
         while (replicas.size() > MAX_ADOPTABLE) {
             replicas.pollLastEntry();

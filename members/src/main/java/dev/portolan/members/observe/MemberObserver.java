@@ -1,17 +1,17 @@
 package dev.portolan.members.observe;
 
-import dev.portolan.members.ExportTerms;
+import dev.portolan.members.ExportSettings;
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.apply.Intents;
+import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.Signal;
-import dev.portolan.members.observe.MemberWatches.Need;
+import dev.portolan.members.connect.LoopSignal;
+import dev.portolan.members.observe.MemberWatches.SyncRequirement;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.control.SetAsideEvents;
+import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -26,10 +26,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Watches the objects of one member cluster and publishes the derived state to the {@link FleetBoard}. The {@link MemberProber} connects and disconnects it; another thread calls {@link #observe} after each change.
+ * Watches the objects of one member cluster and publishes the derived state to the {@link MemberStatusCache}. The {@link MemberProber} connects and disconnects it; another thread calls {@link #observe} after each change.
  */
 public final class MemberObserver implements AutoCloseable {
-    private static final Set<ResourceType> EVERYTHING =
+    private static final Set<ResourceType> UNFILTERED_TYPES =
             Set.of(
                     ResourceType.NODES,
                     ResourceType.PODS,
@@ -43,7 +43,7 @@ public final class MemberObserver implements AutoCloseable {
                     ResourceType.JOBS,
                     ResourceType.STORAGE_CLASSES,
                     ResourceType.SERVICE_EXPORTS);
-    private static final Set<ResourceType> LABELLED =
+    private static final Set<ResourceType> LABEL_FILTERED_TYPES =
             Set.of(
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SECRETS,
@@ -51,13 +51,13 @@ public final class MemberObserver implements AutoCloseable {
                     ResourceType.SERVICE_IMPORTS);
 
     private final MemberConnection connection;
-    private final FleetBoard board;
+    private final MemberStatusCache statusCache;
     private final FederationUid federation;
     private final BiConsumer<String, String> warnings;
     private final MemberWatches watches;
     private final ReadinessProbation probation;
     private final InstantSource clock;
-    private final Signal changed = new Signal();
+    private final LoopSignal changeSignal = new LoopSignal();
 
     private volatile boolean connected;
     private volatile boolean current;
@@ -70,25 +70,25 @@ public final class MemberObserver implements AutoCloseable {
      */
     public MemberObserver(
             MemberConnection connection,
-            FleetBoard board,
+            MemberStatusCache statusCache,
             FederationUid federation,
             MembersOptions options,
             InstantSource clock,
             BiConsumer<String, String> warnings) {
         this.connection = connection;
-        this.board = board;
+        this.statusCache = statusCache;
         this.federation = federation;
         this.warnings = warnings;
         this.clock = clock;
-        this.probation = new ReadinessProbation(options.probation());
-        this.watches = new MemberWatches(connection, board.cacheUsage());
+        this.probation = new ReadinessProbation(options.probationPeriod());
+        this.watches = new MemberWatches(connection, statusCache.cacheUsage());
     }
 
     /**
  * Returns the signal that the watches raise when {@link #observe} should run again.
  */
-    public Signal changed() {
-        return changed;
+    public LoopSignal changeSignal() {
+        return changeSignal;
     }
 
     /**
@@ -99,34 +99,34 @@ public final class MemberObserver implements AutoCloseable {
     void discover() {
         dropOverflowedWatches();
         checkTruncatedNamespaces();
-        String found =
+        String serverVersion =
                 connection.api().get("version").body().optionalText("gitVersion").orElse(version);
         ApiCatalog catalog = connection.discover();
-        if (!found.equals(version) || !catalog.equals(discovered)) {
-            version = found;
+        if (!serverVersion.equals(version) || !catalog.equals(discovered)) {
+            version = serverVersion;
             discovered = catalog;
             watches.dropUnserved();
-            changed.raise();
+            changeSignal.raise();
         }
     }
 
     /** Starts the watches that are not running. */
     synchronized void connect() {
-        EVERYTHING.forEach(type -> watch(type, Map.of(), Need.REQUIRED));
-        watch(StockTaking.STORAGE_CAPACITIES, Map.of(), Need.OPTIONAL);
+        UNFILTERED_TYPES.forEach(type -> watch(type, Map.of(), SyncRequirement.REQUIRED));
+        watch(InventoryCollector.STORAGE_CAPACITIES, Map.of(), SyncRequirement.OPTIONAL);
         // Without this list, an apply would reset the replicas of every autoscaled workload.
-        watch(ResourceType.AUTOSCALERS, Map.of(), Need.UNLESS_DENIED);
-        watch(ResourceType.CRON_JOBS, Map.of(), Need.OPTIONAL);
+        watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
+        watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.OPTIONAL);
         // The claims that a StatefulSet creates lack the federation label, so watch all claims.
-        watch(ResourceType.VOLUME_CLAIMS, Map.of(), Need.OPTIONAL);
-        LABELLED.forEach(type -> watch(type, ours(), Need.OPTIONAL));
+        watch(ResourceType.VOLUME_CLAIMS, Map.of(), SyncRequirement.OPTIONAL);
+        LABEL_FILTERED_TYPES.forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
         watch(
                 ResourceType.EVENTS,
                 ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
-                Need.OPTIONAL);
+                SyncRequirement.OPTIONAL);
         connected = true;
         if (probation.isDueToEnd(clock.instant())) {
-            changed.raise();
+            changeSignal.raise();
         }
     }
 
@@ -134,7 +134,7 @@ public final class MemberObserver implements AutoCloseable {
  * Stops all watches after an outage. The status cache keeps the last observation.
  */
     synchronized void disconnect() {
-        probation.outage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
+        probation.recordOutage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
         connected = false;
         current = false;
         watches.close();
@@ -152,25 +152,25 @@ public final class MemberObserver implements AutoCloseable {
  */
     Optional<ProbeFailure> failure() {
         List<Document> nodes = watches.all(ResourceType.NODES);
-        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(StockTaking::isReady)) {
+        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(InventoryCollector::isReady)) {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.NoReadyNodes,
                             "the API server answers, but no node is Ready"));
         }
-        return watches.refusal();
+        return watches.listFailure();
     }
 
-    private void watch(ResourceType type, Map<String, String> labels, Need need) {
-        watch(type, ResourceWatch.Scope.labelled(labels), need);
+    private void watch(ResourceType type, Map<String, String> labels, SyncRequirement requirement) {
+        watch(type, ResourceWatch.Scope.labelled(labels), requirement);
     }
 
-    private void watch(ResourceType type, ResourceWatch.Scope scope, Need need) {
+    private void watch(ResourceType type, ResourceWatch.Scope scope, SyncRequirement requirement) {
         watches.watch(
                 type,
-                scope.keeping(object -> CachedFields.of(type, object, federation)),
-                need,
-                changed::raise);
+                scope.withReducer(object -> CachedFields.reduce(type, object, federation)),
+                requirement,
+                changeSignal::raise);
     }
 
     /**
@@ -183,13 +183,13 @@ public final class MemberObserver implements AutoCloseable {
     }
 
     private synchronized void checkTruncatedNamespaces() {
-        if (connected && watches.budget().hasRoomAgain()) {
+        if (connected && watches.budget().shouldRelist()) {
             watches.close(); // only a relist recovers the dropped objects
             connect();
         }
-        for (Namespace namespace : watches.budget().truncated()) {
+        for (Namespace namespace : watches.budget().truncatedNamespaces()) {
             warnings.accept(
-                    SetAsideEvents.REASON,
+                    SkippedObjectReporter.REASON,
                     "namespace "
                             + namespace
                             + " exceeds its share of the control node's memory, so some of its"
@@ -198,14 +198,14 @@ public final class MemberObserver implements AutoCloseable {
         }
     }
 
-    private Map<String, String> ours() {
-        return Map.of(Marks.FEDERATION, federation.value());
+    private Map<String, String> federationSelector() {
+        return Map.of(ManagedMetadata.FEDERATION, federation.value());
     }
 
     /** Returns true if a type is watched even while no template has it. */
     public static boolean alwaysWatches(ResourceType type) {
-        return EVERYTHING.contains(type)
-                || LABELLED.contains(type)
+        return UNFILTERED_TYPES.contains(type)
+                || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || type.equals(ResourceType.AUTOSCALERS)
                 || type.equals(ResourceType.CRON_JOBS);
@@ -216,8 +216,8 @@ public final class MemberObserver implements AutoCloseable {
  * @param appliedTypes additional types of which the member may hold propagated objects
  */
     public record Context(
-            Intents intents,
-            Map<ServiceRef, ExportTerms> exports,
+            DesiredState desiredState,
+            Map<ServiceRef, ExportSettings> exports,
             Optional<Gateway> gateway,
             Set<ResourceType> appliedTypes) {}
 
@@ -229,23 +229,23 @@ public final class MemberObserver implements AutoCloseable {
         if (!connected) {
             return false;
         }
-        context.appliedTypes().forEach(type -> watch(type, ours(), Need.OPTIONAL));
-        context.intents().types().forEach(type -> watch(type, ours(), Need.OPTIONAL));
+        context.appliedTypes().forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        context.desiredState().types().forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;
         }
-        probation.observed(snapshot.all(ResourceType.PODS), clock.instant());
-        String before = board.view(connection.member()).quarantined();
-        board.update(
+        probation.recordObservation(snapshot.all(ResourceType.PODS), clock.instant());
+        String previousReason = statusCache.view(connection.member()).quarantineReason();
+        statusCache.update(
                 connection.member(),
                 view ->
-                        Observation.of(
+                        MemberViewBuilder.build(
                                 view,
-                                new Observation.Input(
+                                new MemberViewBuilder.Input(
                                         connection.member(),
                                         snapshot,
-                                        context.intents(),
+                                        context.desiredState(),
                                         context.exports(),
                                         context.gateway(),
                                         federation,
@@ -253,9 +253,9 @@ public final class MemberObserver implements AutoCloseable {
                                         connection.catalog().kinds(),
                                         probation::readyLimit)));
         current = true;
-        String now = board.view(connection.member()).quarantined();
-        if (!now.isEmpty() && !now.equals(before)) {
-            warnings.accept("ReportQuarantined", "the member's inventory is invalid and was ignored: " + now);
+        String quarantineReason = statusCache.view(connection.member()).quarantineReason();
+        if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {
+            warnings.accept("ReportQuarantined", "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
         return true;
     }

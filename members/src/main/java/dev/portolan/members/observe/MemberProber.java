@@ -3,11 +3,11 @@ package dev.portolan.members.observe;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
-import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.apply.ResourceTypeResolver;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.Signal;
-import dev.portolan.members.observe.MemberWatches.Need;
+import dev.portolan.members.connect.LoopSignal;
+import dev.portolan.members.observe.MemberWatches.SyncRequirement;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -47,51 +47,51 @@ public final class MemberProber implements AutoCloseable {
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
     private final MemberConnection connection;
-    private final FleetBoard board;
+    private final MemberStatusCache statusCache;
     private final MemberObserver observer;
     private final IdentityClaims identities;
     private final MembersOptions options;
     private final InstantSource clock;
-    private final Supplier<Optional<MemberCluster>> stored;
-    private final MemberHealth health;
+    private final Supplier<Optional<MemberCluster>> storedMember;
+    private final MemberReadinessTracker readiness;
     private final HeartbeatTracker heartbeats;
     private final HealthEvents events;
     private final MemberWatches watches;
-    private final Signal wake = new Signal();
-    private final AtomicBoolean definitionsChanged = new AtomicBoolean();
+    private final LoopSignal wakeSignal = new LoopSignal();
+    private final AtomicBoolean crdsChanged = new AtomicBoolean();
 
     private Instant discoveryDue = Instant.MIN;
-    private boolean identified;
+    private boolean identityVerified;
 
     /**
-     * @param stored reads the MemberCluster from the local store
+     * @param storedMember reads the MemberCluster from the local store
      * @param recorder records events about the MemberCluster
      */
     public MemberProber(
             MemberConnection connection,
-            FleetBoard board,
+            MemberStatusCache statusCache,
             MemberObserver observer,
             IdentityClaims identities,
             MembersOptions options,
             InstantSource clock,
-            Supplier<Optional<MemberCluster>> stored,
+            Supplier<Optional<MemberCluster>> storedMember,
             HealthEvents.Recorder recorder) {
         this.connection = connection;
-        this.board = board;
+        this.statusCache = statusCache;
         this.observer = observer;
         this.identities = identities;
         this.options = options;
         this.clock = clock;
-        this.stored = stored;
-        Optional<MemberCluster> before = stored.get();
-        health = new MemberHealth(options, before, clock.instant());
+        this.storedMember = storedMember;
+        Optional<MemberCluster> before = storedMember.get();
+        readiness = new MemberReadinessTracker(options, before, clock.instant());
         heartbeats =
                 new HeartbeatTracker(
                         options.heartbeatTimeout(),
                         before.filter(MemberCluster::isAgentReady).isPresent(),
                         clock.instant());
         events = new HealthEvents(connection.member(), before, recorder);
-        watches = new MemberWatches(connection, board.cacheUsage());
+        watches = new MemberWatches(connection, statusCache.cacheUsage());
         if (before.filter(member -> member.wasEverReady() && !member.isServing()).isPresent()) {
             observer.disconnect(); // the outage began under another leader
         }
@@ -103,67 +103,67 @@ public final class MemberProber implements AutoCloseable {
  */
     public void run() throws InterruptedException {
         while (true) {
-            MemberView.Health now = probe().withAgent(heartbeats.health());
-            board.update(connection.member(), view -> view.withHealth(now));
-            events.probed(now);
-            stored.get().ifPresent(events::stored);
-            Duration interval = intervalAfter(now);
-            Thread.sleep(now.justReturned() ? interval : MIN_INTERVAL);
-            wake.await(now.justReturned() ? Duration.ZERO : interval.minus(MIN_INTERVAL));
+            MemberView.Health result = probe().withAgent(heartbeats.health());
+            statusCache.update(connection.member(), view -> view.withHealth(result));
+            events.onProbe(result);
+            storedMember.get().ifPresent(events::onStoredStatus);
+            Duration interval = intervalAfter(result);
+            Thread.sleep(result.justRecovered() ? interval : MIN_INTERVAL);
+            wakeSignal.await(result.justRecovered() ? Duration.ZERO : interval.minus(MIN_INTERVAL));
         }
     }
 
-    private Duration intervalAfter(MemberView.Health now) {
+    private Duration intervalAfter(MemberView.Health result) {
         boolean steady =
-                now.contact() == Contact.ANSWERING
-                        && now.acceptsWrites()
+                result.liveness() == ProbeLiveness.ANSWERING
+                        && result.acceptsWrites()
                         && observer.isCurrent()
                         && !discoveryDue.equals(Instant.MIN);
-        boolean slow = steady || now.reason().equals(ProbeFailure.Reason.Throttled.name());
+        boolean slow = steady || result.reason().equals(ProbeFailure.Reason.Throttled.name());
         return slow || options.probeInterval().compareTo(SHORT_INTERVAL) < 0
                 ? options.probeInterval()
                 : SHORT_INTERVAL;
     }
 
     private MemberView.Health probe() throws InterruptedException {
-        Optional<ProbeFailure> apiFailure = askApi();
+        Optional<ProbeFailure> apiFailure = probeApiServer();
         if (Thread.interrupted()) {
             throw new InterruptedException(); // an interrupted request is not a failure of the member
         }
         Optional<ProbeFailure> failure = apiFailure.or(observer::failure);
         if (failure.isEmpty()) {
-            return health.succeeded(observer.isCurrent(), clock.instant());
+            return readiness.recordSuccess(observer.isCurrent(), clock.instant());
         }
-        MemberView.Health now = health.failed(failure.get(), clock.instant());
-        if (apiFailure.isPresent() && !now.ready().orElse(true)) {
+        MemberView.Health result = readiness.recordFailure(failure.get(), clock.instant());
+        if (apiFailure.isPresent() && !result.ready().orElse(true)) {
             // A watch may have broken silently, so restart all of them after the next successful
             // probe.
             watches.close();
             observer.disconnect();
             heartbeats.reset();
-            identified = false;
+            identityVerified = false;
             discoveryDue = Instant.MIN;
         }
-        return now;
+        return result;
     }
 
-    private Optional<ProbeFailure> askApi() throws InterruptedException {
+    private Optional<ProbeFailure> probeApiServer() throws InterruptedException {
         try {
-            MemberApi.Answer answer = connection.api().get(LEASE_PATH);
-            boolean found = answer.isSuccess() && answer.body().kind().equals("Lease");
-            boolean absent = answer.code() == 404 && answer.body().kind().equals("Status");
+            MemberApi.Response response = connection.api().get(LEASE_PATH);
+            boolean found = response.isSuccess() && response.body().kind().equals("Lease");
+            boolean absent = response.code() == 404 && response.body().kind().equals("Status");
             if (!found && !absent) {
-                return Optional.of(ProbeFailure.of(answer));
+                return Optional.of(ProbeFailure.of(response));
             }
             boolean agentWasReady = heartbeats.health().isReady();
-            heartbeats.read(renewTime(answer.body()), clock.instant());
+            heartbeats.recordLease(renewTime(response.body()), clock.instant());
             discoverIfDue(!agentWasReady && heartbeats.health().isReady());
-            Optional<ProbeFailure> duplicate = identified ? Optional.empty() : identify();
-            identified = duplicate.isEmpty();
-            if (identified) {
+            Optional<ProbeFailure> identityFailure = identityVerified ? Optional.empty() : verifyIdentity();
+            identityVerified = identityFailure.isEmpty();
+            if (identityVerified) {
                 startWatches();
             }
-            return duplicate;
+            return identityFailure;
         } catch (MemberException e) {
             return Optional.of(ProbeFailure.of(e));
         }
@@ -172,10 +172,10 @@ public final class MemberProber implements AutoCloseable {
     /**
  * Checks that the endpoint is the cluster that joined, and is not already another member. Runs before the watches start, so a duplicate reports no capacity and gets no writes.
  */
-    private Optional<ProbeFailure> identify() throws InterruptedException {
-        Optional<String> id = ClusterIdentities.read(connection);
-        String known = stored.get().map(member -> member.status().clusterId()).orElse("");
-        if (!known.isEmpty() && !id.equals(Optional.of(known))) {
+    private Optional<ProbeFailure> verifyIdentity() throws InterruptedException {
+        Optional<String> id = ClusterIdentities.readClusterId(connection);
+        String storedId = storedMember.get().map(member -> member.status().clusterId()).orElse("");
+        if (!storedId.isEmpty() && !id.equals(Optional.of(storedId))) {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.WrongCluster,
@@ -211,7 +211,7 @@ public final class MemberProber implements AutoCloseable {
  * Repeats API discovery periodically, after a CRD change, and for a new agent. An agent is installed with CRDs, which the credentials may not be allowed to watch.
  */
     private void discoverIfDue(boolean newAgent) {
-        boolean changed = definitionsChanged.getAndSet(false);
+        boolean changed = crdsChanged.getAndSet(false);
         if (changed || newAgent || !clock.instant().isBefore(discoveryDue)) {
             discoveryDue = Instant.MIN;
             observer.discover();
@@ -226,44 +226,44 @@ public final class MemberProber implements AutoCloseable {
         watches.watch(
                 ResourceType.LEASES,
                 ResourceWatch.Scope.only(AgentObjects.HEARTBEAT),
-                Need.OPTIONAL,
-                this::leaseChanged);
+                SyncRequirement.OPTIONAL,
+                this::onLeaseChanged);
         watches.watch(
                 ResourceType.CONFIG_MAPS,
                 ResourceWatch.Scope.only(AgentObjects.REPORT),
-                Need.OPTIONAL,
-                this::reportChanged);
+                SyncRequirement.OPTIONAL,
+                this::onReportChanged);
         watches.watch(
-                TemplateTypes.DEFINITIONS,
-                ResourceWatch.Scope.NAMES,
-                Need.OPTIONAL,
+                ResourceTypeResolver.CRDS,
+                ResourceWatch.Scope.NAMES_ONLY,
+                SyncRequirement.OPTIONAL,
                 () -> {
-                    definitionsChanged.set(true);
-                    wake.raise();
+                    crdsChanged.set(true);
+                    wakeSignal.raise();
                 });
     }
 
-    private void leaseChanged() {
-        if (!board.view(connection.member()).health().agent().isReady()
+    private void onLeaseChanged() {
+        if (!statusCache.view(connection.member()).health().agent().isReady()
                 || watches.all(ResourceType.LEASES).isEmpty()) {
-            wake.raise();
+            wakeSignal.raise();
         }
     }
 
-    private synchronized void reportChanged() {
+    private synchronized void onReportChanged() {
         for (Document configMap : watches.all(ResourceType.CONFIG_MAPS)) {
-            AgentReportReader.Result read = AgentReportReader.read(configMap);
-            events.reportRead(read.problem());
-            board.update(
+            AgentReportReader.Result result = AgentReportReader.read(configMap);
+            events.onAgentReport(result.problem());
+            statusCache.update(
                     connection.member(),
                     view ->
-                            view.withReport(
+                            view.withAgentReport(
                                     new AgentReport(
                                             LatencyJitter.filter(
-                                                    view.report().latency(),
-                                                    read.report().latency()),
-                                            read.report().unreachable(),
-                                            read.report().agent())));
+                                                    view.agentReport().latency(),
+                                                    result.report().latency()),
+                                            result.report().unreachable(),
+                                            result.report().agent())));
         }
     }
 

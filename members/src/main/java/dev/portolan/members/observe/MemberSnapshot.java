@@ -3,7 +3,7 @@ package dev.portolan.members.observe;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
@@ -17,19 +17,19 @@ import java.util.Optional;
 /**
  * An immutable copy of one member cluster's informer caches. It is not atomic across types.
  * @param synced whether all caches have synced; until then, a missing object may still exist
- * @param unwatchable types that cannot be listed, each with the reason and the remedy
+ * @param unwatchableTypes types that cannot be listed, each with the reason and the remedy
  */
 public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
         boolean synced,
-        Map<ResourceType, String> unwatchable) {
+        Map<ResourceType, String> unwatchableTypes) {
     public static final MemberSnapshot EMPTY = new MemberSnapshot(Map.of(), false);
 
     public MemberSnapshot {
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();
         objects.forEach((type, byKey) -> copy.put(type, ImmutableCopy.of(byKey)));
         objects = Map.copyOf(copy);
-        unwatchable = Map.copyOf(unwatchable);
+        unwatchableTypes = Map.copyOf(unwatchableTypes);
     }
 
     /**
@@ -50,22 +50,22 @@ public record MemberSnapshot(
     /**
  * Returns the objects that this federation has applied and that are not being deleted. Objects that merely inherit the federation label are excluded: the EndpointSlices that the member generates for a Service, and objects with an owner.
  */
-    public Map<ResourceKey, Document> carried(FederationUid federation) {
-        Map<ResourceKey, Document> carried = new HashMap<>();
+    public Map<ResourceKey, Document> managedObjects(FederationUid federation) {
+        Map<ResourceKey, Document> managed = new HashMap<>();
         objects.forEach((type, byKey) ->
                 byKey.forEach((key, object) -> {
-                    boolean derivedHere =
+                    boolean generatedByMember =
                             type.equals(ResourceType.ENDPOINT_SLICES)
-                                    && !object.labels().containsKey(Marks.DERIVED);
-                    if (Marks.isOurs(object, federation)
-                            && !derivedHere
+                                    && !object.labels().containsKey(ManagedMetadata.DERIVED);
+                    if (ManagedMetadata.isManagedBy(object, federation)
+                            && !generatedByMember
                             && object.items("metadata", "ownerReferences").stream()
                                     .allMatch(MemberSnapshot::isServiceImport)
                             && !object.has("metadata", "deletionTimestamp")) {
-                        carried.put(key, object);
+                        managed.put(key, object);
                     }
                 }));
-        return carried;
+        return managed;
     }
 
     /**

@@ -18,22 +18,22 @@ import java.util.function.Consumer;
 /**
  * The leader's current knowledge of one member cluster. The probe, observe and apply loops each contribute a part. Immutable.
  * @param inventory the latest valid inventory
- * @param quarantined the reason why the latest inventory was rejected; empty if it was valid
- * @param report the agent's latest latency and reachability measurements
+ * @param quarantineReason the reason why the latest inventory was rejected; empty if it was valid
+ * @param agentReport the agent's latest latency and reachability measurements
  * @param observed whether the member's objects have been read since this node became the leader
- * @param carried the member's objects that this federation manages
+ * @param managedObjects the member's objects that this federation manages
  * @param problems the reason for each object whose write failed or is deferred
  */
 public record MemberView(
         ClusterName member,
         Health health,
-        Optional<Inventory> inventory,
-        String quarantined,
-        AgentReport report,
+        Optional<MemberInventory> inventory,
+        String quarantineReason,
+        AgentReport agentReport,
         boolean observed,
         Set<Namespace> namespaces,
         Map<ResourceKey, WorkloadReport> workloads,
-        Map<ResourceKey, Document> carried,
+        Map<ResourceKey, Document> managedObjects,
         Map<ServiceRef, MemberService> services,
         Map<ResourceKey, String> problems,
         MemberFacts facts) {
@@ -41,7 +41,7 @@ public record MemberView(
     public MemberView {
         namespaces = Set.copyOf(namespaces);
         workloads = ImmutableCopy.of(workloads);
-        carried = ImmutableCopy.of(carried);
+        managedObjects = ImmutableCopy.of(managedObjects);
         services = ImmutableCopy.of(services);
         problems = ImmutableCopy.of(problems);
     }
@@ -50,38 +50,38 @@ public record MemberView(
      * The result of probing the member.
      *
      * @param ready empty until this leader has decided; the stored condition holds until then
-     * @param justReturned true for a moment after the member has become Ready again
+     * @param justRecovered true for a moment after the member has become Ready again
      */
     public record Health(
             Optional<Boolean> ready,
             String reason,
             String message,
-            Contact contact,
-            boolean justReturned,
+            ProbeLiveness liveness,
+            boolean justRecovered,
             AgentHealth agent) {
         static final Health UNKNOWN =
                 new Health(
                         Optional.empty(),
                         "NotYetSeen",
                         "the member has not been probed yet",
-                        Contact.NOT_PROBED,
+                        ProbeLiveness.NOT_PROBED,
                         false,
                         AgentHealth.UNKNOWN);
 
-        static Health of(boolean ready, String reason, String message, Contact contact) {
+        static Health of(boolean ready, String reason, String message, ProbeLiveness liveness) {
             return new Health(
-                    Optional.of(ready), reason, message, contact, false, AgentHealth.UNKNOWN);
+                    Optional.of(ready), reason, message, liveness, false, AgentHealth.UNKNOWN);
         }
 
         /**
  * Returns true if objects may be applied and deleted. Writes pause briefly after a recovery, so that replicas that the scheduler is about to reassign to the member are not deleted.
  */
         public boolean acceptsWrites() {
-            return ready.orElse(false) && !justReturned;
+            return ready.orElse(false) && !justRecovered;
         }
 
         Health withAgent(AgentHealth newAgent) {
-            return new Health(ready, reason, message, contact, justReturned, newAgent);
+            return new Health(ready, reason, message, liveness, justRecovered, newAgent);
         }
     }
 
@@ -91,7 +91,7 @@ public record MemberView(
                 Health.UNKNOWN,
                 Optional.empty(),
                 "",
-                AgentReport.NOTHING,
+                AgentReport.EMPTY,
                 false,
                 Set.of(),
                 Map.of(),
@@ -109,73 +109,73 @@ public record MemberView(
     public Optional<Integer> autoscaledReplicas(ResourceKey workload) {
         return Optional.ofNullable(workloads.get(workload))
                 .filter(_ -> facts.autoscalers().containsKey(workload))
-                .map(WorkloadReport::wanted);
+                .map(WorkloadReport::desired);
     }
 
     MemberView withHealth(Health newHealth) {
-        return with(next -> next.health = newHealth);
+        return with(builder -> builder.health = newHealth);
     }
 
-    MemberView withReport(AgentReport newReport) {
-        return with(next -> next.report = newReport);
+    MemberView withAgentReport(AgentReport newReport) {
+        return with(builder -> builder.agentReport = newReport);
     }
 
     MemberView withProblems(Map<ResourceKey, String> newProblems) {
-        return with(next -> next.problems = newProblems);
+        return with(builder -> builder.problems = newProblems);
     }
 
     MemberView withFacts(MemberFacts newFacts) {
-        return with(next -> next.facts = newFacts);
+        return with(builder -> builder.facts = newFacts);
     }
 
     MemberView withObservation(
-            Inventory.Verdict verdict,
+            MemberInventory.Validation validation,
             Set<Namespace> newNamespaces,
             Map<ResourceKey, WorkloadReport> newWorkloads,
-            Map<ResourceKey, Document> newCarried,
+            Map<ResourceKey, Document> newManagedObjects,
             Map<ServiceRef, MemberService> newServices) {
-        return with(next -> {
-            if (verdict instanceof Inventory.Trusted(Inventory trusted)) {
-                next.inventory = Optional.of(trusted);
+        return with(builder -> {
+            if (validation instanceof MemberInventory.Valid(MemberInventory valid)) {
+                builder.inventory = Optional.of(valid);
             }
-            next.quarantined =
-                    verdict instanceof Inventory.Quarantined(String reason) ? reason : "";
-            next.observed = true;
-            next.namespaces = newNamespaces;
-            next.workloads = newWorkloads;
-            next.carried = newCarried;
-            next.services = newServices;
+            builder.quarantineReason =
+                    validation instanceof MemberInventory.Quarantined(String reason) ? reason : "";
+            builder.observed = true;
+            builder.namespaces = newNamespaces;
+            builder.workloads = newWorkloads;
+            builder.managedObjects = newManagedObjects;
+            builder.services = newServices;
         });
     }
 
-    private MemberView with(Consumer<Draft> change) {
-        var next = new Draft();
-        change.accept(next);
+    private MemberView with(Consumer<Builder> change) {
+        var builder = new Builder();
+        change.accept(builder);
         return new MemberView(
                 member,
-                next.health,
-                next.inventory,
-                next.quarantined,
-                next.report,
-                next.observed,
-                next.namespaces,
-                next.workloads,
-                next.carried,
-                next.services,
-                next.problems,
-                next.facts);
+                builder.health,
+                builder.inventory,
+                builder.quarantineReason,
+                builder.agentReport,
+                builder.observed,
+                builder.namespaces,
+                builder.workloads,
+                builder.managedObjects,
+                builder.services,
+                builder.problems,
+                builder.facts);
     }
 
     /** A mutable copy of this view. */
-    private final class Draft {
+    private final class Builder {
         Health health = health();
-        Optional<Inventory> inventory = inventory();
-        String quarantined = quarantined();
-        AgentReport report = report();
+        Optional<MemberInventory> inventory = inventory();
+        String quarantineReason = quarantineReason();
+        AgentReport agentReport = agentReport();
         boolean observed = observed();
         Set<Namespace> namespaces = namespaces();
         Map<ResourceKey, WorkloadReport> workloads = workloads();
-        Map<ResourceKey, Document> carried = carried();
+        Map<ResourceKey, Document> managedObjects = managedObjects();
         Map<ServiceRef, MemberService> services = services();
         Map<ResourceKey, String> problems = problems();
         MemberFacts facts = facts();

@@ -1,8 +1,8 @@
 package dev.portolan.members.observe;
 
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.Remedies;
+import dev.portolan.members.connect.RemediationHints;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class MemberWatches implements AutoCloseable {
     /** The effect of a failed first list on snapshots. */
-    enum Need {
+    enum SyncRequirement {
         /** Snapshots wait until the list succeeds. */
         REQUIRED,
         /** Snapshots wait, unless the member answers 403 or 404. */
@@ -29,26 +29,26 @@ final class MemberWatches implements AutoCloseable {
         OPTIONAL
     }
 
-    private record Entry(ResourceWatch watch, Need need) {
-        boolean required() {
-            return need == Need.REQUIRED || (need == Need.UNLESS_DENIED && !watch.isDenied());
+    private record Entry(ResourceWatch watch, SyncRequirement requirement) {
+        boolean isRequired() {
+            return requirement == SyncRequirement.REQUIRED || (requirement == SyncRequirement.UNLESS_DENIED && !watch.isDenied());
         }
 
-        boolean isSettled() {
-            return watch.isSynced() || (!required() && watch.hasFailed());
+        boolean isSyncedOrSkippable() {
+            return watch.isSynced() || (!isRequired() && watch.hasFailed());
         }
     }
 
     private final MemberConnection connection;
-    private final FleetCacheUsage fleet;
-    private volatile CacheBudget budget;
+    private final FleetCacheUsage fleetUsage;
+    private volatile InformerCacheBudget budget;
     private final Map<ResourceType, Entry> watches = new ConcurrentHashMap<>();
-    private final Set<ResourceType> requested = ConcurrentHashMap.newKeySet();
+    private final Set<ResourceType> requestedTypes = ConcurrentHashMap.newKeySet();
 
-    MemberWatches(MemberConnection connection, FleetCacheUsage fleet) {
+    MemberWatches(MemberConnection connection, FleetCacheUsage fleetUsage) {
         this.connection = connection;
-        this.fleet = fleet;
-        this.budget = new CacheBudget(MemberClients.MEMORY_PER_MEMBER_BYTES, fleet);
+        this.fleetUsage = fleetUsage;
+        this.budget = new InformerCacheBudget(MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage);
     }
 
     /**
@@ -56,8 +56,8 @@ final class MemberWatches implements AutoCloseable {
      *
      * @param onChange called after every change; must not block
      */
-    void watch(ResourceType type, ResourceWatch.Scope scope, Need need, Runnable onChange) {
-        requested.add(type);
+    void watch(ResourceType type, ResourceWatch.Scope scope, SyncRequirement requirement, Runnable onChange) {
+        requestedTypes.add(type);
         if (watches.containsKey(type)) {
             return;
         }
@@ -66,7 +66,7 @@ final class MemberWatches implements AutoCloseable {
                 .find(type)
                 .ifPresent(resource -> {
                     var watch = new ResourceWatch(connection, resource, scope, budget, onChange);
-                    watches.put(type, new Entry(watch, need));
+                    watches.put(type, new Entry(watch, requirement));
                     watch.start();
                 });
     }
@@ -76,7 +76,7 @@ final class MemberWatches implements AutoCloseable {
         return watches.values().stream().anyMatch(entry -> entry.watch().hasOverflowed());
     }
 
-    CacheBudget budget() {
+    InformerCacheBudget budget() {
         return budget;
     }
 
@@ -96,22 +96,22 @@ final class MemberWatches implements AutoCloseable {
     MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
         Map<ResourceType, String> unwatchable = new HashMap<>();
-        boolean synced = !watches.isEmpty() && watches.values().stream().allMatch(Entry::isSettled);
-        for (ResourceType type : requested) {
+        boolean synced = !watches.isEmpty() && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
+        for (ResourceType type : requestedTypes) {
             Entry entry = watches.get(type);
             if (entry == null) {
-                unwatchable.put(type, Remedies.notServed(type.toString()));
+                unwatchable.put(type, RemediationHints.notServed(type.toString()));
             } else if (entry.watch().isSynced()) {
                 objects.put(type, entry.watch().objects());
             } else {
                 entry.watch()
-                        .refusal()
-                        .ifPresent(refusal ->
+                        .listFailure()
+                        .ifPresent(failure ->
                                 unwatchable.put(
                                         type,
-                                        refusal.reason() == ProbeFailure.Reason.Forbidden
-                                                ? Remedies.explain(403, refusal.detail())
-                                                : refusal.message()));
+                                        failure.reason() == ProbeFailure.Reason.Forbidden
+                                                ? RemediationHints.withHint(403, failure.detail())
+                                                : failure.message()));
             }
         }
         return new MemberSnapshot(objects, synced, unwatchable);
@@ -126,10 +126,10 @@ final class MemberWatches implements AutoCloseable {
     /**
  * Returns the failure to list a required type, if any.
  */
-    Optional<ProbeFailure> refusal() {
+    Optional<ProbeFailure> listFailure() {
         return watches.values().stream()
-                .filter(Entry::required)
-                .flatMap(entry -> entry.watch().refusal().stream())
+                .filter(Entry::isRequired)
+                .flatMap(entry -> entry.watch().listFailure().stream())
                 .findFirst();
     }
 
@@ -138,7 +138,7 @@ final class MemberWatches implements AutoCloseable {
     public void close() {
         watches.values().forEach(entry -> entry.watch().stop());
         watches.clear();
-        requested.clear();
-        budget = new CacheBudget(budget.maxBytes(), fleet);
+        requestedTypes.clear();
+        budget = new InformerCacheBudget(budget.maxBytes(), fleetUsage);
     }
 }

@@ -29,7 +29,7 @@ final class NodePools {
     static final int MAX_POOLS = 32;
     private static final int MAX_LABELS = 200;
     private static final int MAX_MIXED_VALUES = 16;
-    private static final Set<String> PLATFORM = Set.of("kubernetes.io/arch", "kubernetes.io/os");
+    private static final Set<String> PLATFORM_LABELS = Set.of("kubernetes.io/arch", "kubernetes.io/os");
 
     private NodePools() {}
 
@@ -65,7 +65,7 @@ final class NodePools {
             }
         }
         return groups.stream()
-                .map(group -> describe(group, keys, keys.size() < allKeys.size()))
+                .map(group -> toGroup(group, keys, keys.size() < allKeys.size()))
                 .toList();
     }
 
@@ -86,9 +86,9 @@ final class NodePools {
         return new Node(node, labels, taints);
     }
 
-    private static Stream<List<Node>> split(List<Node> nodes, Function<Node, String> by) {
+    private static Stream<List<Node>> split(List<Node> nodes, Function<Node, String> classifier) {
         return nodes.stream()
-                .collect(Collectors.groupingBy(by, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(classifier, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream();
     }
@@ -103,12 +103,12 @@ final class NodePools {
         return values.entrySet().stream()
                 .sorted(
                         Comparator.comparingInt(label ->
-                                PLATFORM.contains(label.getKey()) ? 0 : label.getValue().size()))
+                                PLATFORM_LABELS.contains(label.getKey()) ? 0 : label.getValue().size()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private static Group describe(List<Node> nodes, List<String> keys, boolean truncated) {
+    private static Group toGroup(List<Node> nodes, List<String> keys, boolean truncated) {
         Map<String, String> shared = new HashMap<>();
         Map<String, List<String>> mixed = new HashMap<>();
         for (String key : keys) {

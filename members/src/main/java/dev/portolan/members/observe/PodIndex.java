@@ -2,7 +2,7 @@ package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.apply.ResourceTypeResolver;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
  * @param pending the unschedulable pods
  */
 record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
-    private static final int DEEPEST_OWNER = 8;
-    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    private static final int MAX_OWNER_DEPTH = 8;
+    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
     PodIndex {
         pods = List.copyOf(pods);
@@ -33,14 +33,14 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     }
 
     /**
- * @param root the top-level controller, such as the Deployment of the pod's ReplicaSet; the pod itself if it has none
+ * @param rootOwner the top-level controller, such as the Deployment of the pod's ReplicaSet; the pod itself if it has none
  */
-    record RunningPod(Document pod, String node, ResourceVector requests, ResourceKey root) {}
+    record RunningPod(Document pod, String node, ResourceVector requests, ResourceKey rootOwner) {}
 
     /**
- * @param why the message of the member's scheduler
+ * @param message the message of the member's scheduler
  */
-    record PendingPod(ResourceKey root, Instant since, String why) {}
+    record PendingPod(ResourceKey rootOwner, Instant since, String message) {}
 
     /**
  * @throws IllegalArgumentException if a pod's request is not a valid quantity; the message names the pod
@@ -51,16 +51,16 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         for (Document pod : snapshot.all(ResourceType.PODS)) {
             String node = pod.text("spec", "nodeName");
             String phase = pod.text("status", "phase");
-            if (!node.isEmpty() && !ENDED.contains(phase)) {
-                running.add(new RunningPod(pod, node, requests(pod), root(snapshot, pod)));
+            if (!node.isEmpty() && !TERMINAL_PHASES.contains(phase)) {
+                running.add(new RunningPod(pod, node, requests(pod), rootOwner(snapshot, pod)));
             } else if (node.isEmpty() && phase.equals("Pending")) {
-                refusal(pod)
-                        .ifPresent(refusal ->
+                unschedulableCondition(pod)
+                        .ifPresent(condition ->
                                 pending.add(
                                         new PendingPod(
-                                                root(snapshot, pod),
-                                                refusal.lastTransitionTime(),
-                                                refusal.message())));
+                                                rootOwner(snapshot, pod),
+                                                condition.lastTransitionTime(),
+                                                condition.message())));
             }
         }
         return new PodIndex(running, pending);
@@ -71,11 +71,11 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
  */
     static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
         return snapshot.all(ResourceType.PODS).stream()
-                .filter(pod -> !ENDED.contains(pod.text("status", "phase")))
-                .collect(Collectors.groupingBy(pod -> root(snapshot, pod)));
+                .filter(pod -> !TERMINAL_PHASES.contains(pod.text("status", "phase")))
+                .collect(Collectors.groupingBy(pod -> rootOwner(snapshot, pod)));
     }
 
-    private static Optional<Condition> refusal(Document pod) {
+    private static Optional<Condition> unschedulableCondition(Document pod) {
         return pod.items("status", "conditions").stream()
                 .filter(condition ->
                         condition.path("type").asText().equals("PodScheduled")
@@ -93,16 +93,16 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         }
     }
 
-    private static ResourceKey root(MemberSnapshot snapshot, Document pod) {
+    private static ResourceKey rootOwner(MemberSnapshot snapshot, Document pod) {
         ResourceKey key = new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name());
         Optional<Document> object = Optional.of(pod);
-        for (int depth = 0; depth < DEEPEST_OWNER && object.isPresent(); depth++) {
+        for (int depth = 0; depth < MAX_OWNER_DEPTH && object.isPresent(); depth++) {
             Optional<JsonNode> owner = controller(object.get());
             if (owner.isEmpty()) {
                 return key;
             }
             ResourceType type =
-                    TemplateTypes.of(
+                    ResourceTypeResolver.resolve(
                             owner.get().path("apiVersion").asText(),
                             owner.get().path("kind").asText(),
                             List.of());

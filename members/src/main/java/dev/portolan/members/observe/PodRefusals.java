@@ -33,7 +33,7 @@ final class PodRefusals {
             events.merge(
                     event.text("involvedObject", "uid"),
                     event,
-                    (a, b) -> time(a).compareTo(time(b)) >= 0 ? a : b);
+                    (a, b) -> lastTimestamp(a).compareTo(lastTimestamp(b)) >= 0 ? a : b);
         }
     }
 
@@ -41,7 +41,7 @@ final class PodRefusals {
  * Returns the refusal that currently blocks a workload, if any.
  * @param pods the workload's pods that have not terminated
  */
-    Optional<WorkloadReport.Refused> of(ResourceType type, Document workload, List<Document> pods) {
+    Optional<WorkloadReport.Refused> find(ResourceType type, Document workload, List<Document> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
             return trueConditions(workload)
@@ -58,13 +58,13 @@ final class PodRefusals {
                 && !waitsForPredecessor(workload, pods)) {
             return fromEvent(workload, pods, true);
         }
-        if (type.equals(ResourceType.JOBS) && pods.size() < wantedByJob(workload)) {
+        if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
             boolean started =
-                    !pods.isEmpty() || count(workload, "succeeded") + count(workload, "failed") > 0;
+                    !pods.isEmpty() || statusCount(workload, "succeeded") + statusCount(workload, "failed") > 0;
             return fromEvent(workload, pods, !started);
         }
         if (type.equals(ResourceType.DAEMON_SETS)
-                && pods.size() < count(workload, "desiredNumberScheduled")) {
+                && pods.size() < statusCount(workload, "desiredNumberScheduled")) {
             return fromEvent(workload, pods, false);
         }
         return Optional.empty();
@@ -77,7 +77,7 @@ final class PodRefusals {
                         pods.stream()
                                 .allMatch(pod ->
                                         pod.text("metadata", "creationTimestamp")
-                                                        .compareTo(time(event))
+                                                        .compareTo(lastTimestamp(event))
                                                 <= 0))
                 .map(event ->
                         new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
@@ -85,20 +85,20 @@ final class PodRefusals {
 
     private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {
         return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
-                && !pods.stream().allMatch(StockTaking::isReady);
+                && !pods.stream().allMatch(InventoryCollector::isReady);
     }
 
     /**
  * Returns the number of pods that a Job should run. Any true condition means that it is suspended, terminating or finished, and needs none.
  */
-    private static int wantedByJob(Document job) {
+    private static int desiredJobPods(Document job) {
         if (trueConditions(job).findAny().isPresent()) {
             return 0;
         }
         int parallelism = job.at("spec", "parallelism").asInt(1);
         return Math.min(
                 parallelism,
-                job.at("spec", "completions").asInt(parallelism) - count(job, "succeeded"));
+                job.at("spec", "completions").asInt(parallelism) - statusCount(job, "succeeded"));
     }
 
     private static Stream<JsonNode> trueConditions(Document workload) {
@@ -106,12 +106,12 @@ final class PodRefusals {
                 .filter(condition -> condition.path("status").asText().equals("True"));
     }
 
-    private static int count(Document workload, String field) {
+    private static int statusCount(Document workload, String field) {
         return workload.at("status", field).asInt();
     }
 
     /** Kubernetes writes times in UTC and whole seconds, so they sort as text. */
-    private static String time(Document event) {
+    private static String lastTimestamp(Document event) {
         return event.text("lastTimestamp");
     }
 }

@@ -20,7 +20,7 @@ final class PodRequests {
  * @throws IllegalArgumentException if a request is not a quantity
  */
     static ResourceVector of(JsonNode podSpec) {
-        return list(podSpec.path("containers").path(0).path("resources").path("requests"))
+        return parseResourceList(podSpec.path("containers").path(0).path("resources").path("requests"))
                 .plus(ONE_POD);
     }
 
@@ -28,13 +28,13 @@ final class PodRequests {
  * Parses a Kubernetes resource list.
  * @throws IllegalArgumentException if an amount is negative or not a quantity
  */
-    static ResourceVector list(JsonNode amounts) {
-        Map<String, String> list = new HashMap<>();
-        amounts.properties().forEach(entry -> list.put(entry.getKey(), entry.getValue().asText()));
-        return notNegative(ResourceVector.parse(list));
+    static ResourceVector parseResourceList(JsonNode amounts) {
+        Map<String, String> quantities = new HashMap<>();
+        amounts.properties().forEach(entry -> quantities.put(entry.getKey(), entry.getValue().asText()));
+        return requireNonNegative(ResourceVector.parse(quantities));
     }
 
-    private static ResourceVector notNegative(ResourceVector amounts) {
+    private static ResourceVector requireNonNegative(ResourceVector amounts) {
         boolean negative =
                 amounts.cpu().value() < 0
                         || amounts.memory().value() < 0
@@ -42,7 +42,7 @@ final class PodRequests {
                         || amounts.pods() < 0
                         || amounts.extended().values().stream().anyMatch(amount -> amount < 0);
         if (negative) {
-            throw new IllegalArgumentException("resource quantities must not be negative: " + amounts.toList());
+            throw new IllegalArgumentException("resource quantities must not be negative: " + amounts.toResourceList());
         }
         return amounts;
     }

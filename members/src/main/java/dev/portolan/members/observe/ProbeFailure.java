@@ -13,36 +13,36 @@ record ProbeFailure(Reason reason, String detail) {
     /** The reasons of the condition {@code Ready=False}, each with its remedy. */
     enum Reason {
         Unreachable(
-                Contact.NONE,
+                ProbeLiveness.NONE,
                 "check that the member is up and that the control nodes can reach its API server"),
         InvalidResponse(
-                Contact.NONE,
+                ProbeLiveness.NONE,
                 "check that the endpoint is a Kubernetes API server, and any proxy in front of it"),
-        NoReadyNodes(Contact.NONE, "check the member's nodes with `kubectl describe nodes`"),
+        NoReadyNodes(ProbeLiveness.NONE, "check the member's nodes with `kubectl describe nodes`"),
         ApiFailing(
-                Contact.REFUSING,
+                ProbeLiveness.REFUSING,
                 "check the member's API server and etcd with `kubectl get --raw"
                         + " '/readyz?verbose'`"),
-        TooLarge(Contact.REFUSING, "delete objects in the member, or raise the Java heap size"),
+        TooLarge(ProbeLiveness.REFUSING, "delete objects in the member, or raise the Java heap size"),
         Throttled(
-                Contact.REFUSING,
+                ProbeLiveness.REFUSING,
                 "lower the load on the member's API server, or give Portolan a FlowSchema of higher"
                         + " priority"),
         CredentialsInvalid(
-                Contact.REFUSING,
+                ProbeLiveness.REFUSING,
                 "run `portolan join` again, or update the Secret in spec.credentialsRef"),
         DuplicateCluster(
-                Contact.REFUSING, "delete this MemberCluster, or point it at another cluster"),
+                ProbeLiveness.REFUSING, "delete this MemberCluster, or point it at another cluster"),
         WrongCluster(
-                Contact.NONE,
+                ProbeLiveness.NONE,
                 "correct the endpoint; if the cluster was rebuilt, unjoin it and join it again"),
-        Forbidden(Contact.REFUSING, "grant the missing permission, or run `portolan join` again");
+        Forbidden(ProbeLiveness.REFUSING, "grant the missing permission, or run `portolan join` again");
 
-        final Contact contact;
+        final ProbeLiveness liveness;
         private final String remedy;
 
-        Reason(Contact contact, String remedy) {
-            this.contact = contact;
+        Reason(ProbeLiveness liveness, String remedy) {
+            this.liveness = liveness;
             this.remedy = remedy;
         }
     }
@@ -50,8 +50,8 @@ record ProbeFailure(Reason reason, String detail) {
     /**
  * Classifies an unexpected response.
  */
-    static ProbeFailure of(MemberApi.Answer answer) {
-        return of(answer.code(), answer.body().kind().equals("Status"), answer.message());
+    static ProbeFailure of(MemberApi.Response response) {
+        return of(response.code(), response.body().kind().equals("Status"), response.message());
     }
 
     /**
@@ -81,14 +81,14 @@ record ProbeFailure(Reason reason, String detail) {
                         "the member's certificate is not trusted: " + detail);
             }
         }
-        boolean answered = failure.reason() != MemberException.Reason.UNREACHABLE;
-        return new ProbeFailure(answered ? Reason.ApiFailing : Reason.Unreachable, detail);
+        boolean responded = failure.reason() != MemberException.Reason.UNREACHABLE;
+        return new ProbeFailure(responded ? Reason.ApiFailing : Reason.Unreachable, detail);
     }
 
     /**
  * Returns true if the failure lasts until the credentials, permissions or endpoint are corrected.
  */
-    boolean isAboutAccess() {
+    boolean isAccessFailure() {
         return reason == Reason.CredentialsInvalid
                 || reason == Reason.Forbidden
                 || reason == Reason.WrongCluster

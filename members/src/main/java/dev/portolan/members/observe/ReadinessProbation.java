@@ -18,24 +18,24 @@ import java.util.Set;
  * During probation, a pod counts only if it has become ready since the outage. Not thread-safe.
  */
 final class ReadinessProbation {
-    private final Duration length;
-    private final Set<String> stale = new HashSet<>();
+    private final Duration duration;
+    private final Set<String> staleReadinessKeys = new HashSet<>();
 
     private boolean active;
     private boolean lacksBaseline;
     private Instant end = Instant.MAX;
 
-    ReadinessProbation(Duration length) {
-        this.length = length;
+    ReadinessProbation(Duration duration) {
+        this.duration = duration;
     }
 
     /**
  * Records an outage.
  * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are used
  */
-    void outage(Optional<Collection<Document>> lastSeen) {
+    void recordOutage(Optional<Collection<Document>> lastSeen) {
         lacksBaseline = lastSeen.isEmpty() && (lacksBaseline || !active);
-        lastSeen.ifPresent(this::distrust);
+        lastSeen.ifPresent(this::markStale);
         active = true;
         end = Instant.MAX;
     }
@@ -43,17 +43,17 @@ final class ReadinessProbation {
     /**
  * Records an observation. The first one after an outage starts the probation period.
  */
-    void observed(Collection<Document> pods, Instant now) {
+    void recordObservation(Collection<Document> pods, Instant now) {
         if (lacksBaseline) {
-            distrust(pods);
+            markStale(pods);
             lacksBaseline = false;
         }
         if (active && end.equals(Instant.MAX)) {
-            end = now.plus(length);
+            end = now.plus(duration);
         }
         if (isDueToEnd(now)) {
             active = false;
-            stale.clear();
+            staleReadinessKeys.clear();
         }
     }
 
@@ -72,19 +72,19 @@ final class ReadinessProbation {
         return (int)
                 pods.stream()
                         .filter(pod ->
-                                StockTaking.isReady(pod)
+                                InventoryCollector.isReady(pod)
                                         && !pod.has("metadata", "deletionTimestamp"))
-                        .filter(pod -> !stale.contains(readiness(pod)))
+                        .filter(pod -> !staleReadinessKeys.contains(readinessKey(pod)))
                         .count();
     }
 
-    private void distrust(Collection<Document> pods) {
-        stale.clear();
-        pods.forEach(pod -> stale.add(readiness(pod)));
+    private void markStale(Collection<Document> pods) {
+        staleReadinessKeys.clear();
+        pods.forEach(pod -> staleReadinessKeys.add(readinessKey(pod)));
     }
 
     /** Identifies one period of a pod's readiness without comparing clocks. */
-    private static String readiness(Document pod) {
+    private static String readinessKey(Document pod) {
         return pod.uid()
                 + pod.items("status", "conditions").stream()
                         .filter(condition -> condition.path("type").asText().equals("Ready"))

@@ -31,14 +31,14 @@ final class ResourceWatch {
      * The objects to watch.
      *
      * @param namespace {@link Namespace#NONE} for all namespaces
-     * @param cached returns the part of an object to keep, or empty to ignore the object
+     * @param reducer returns the part of an object to keep, or empty to ignore the object
      */
     record Scope(
             Namespace namespace,
             Map<String, String> labels,
             Map<String, String> fields,
-            Function<Document, Optional<Document>> cached) {
-        static final Scope NAMES = labelled(Map.of()).keeping(_ -> Optional.of(Document.empty()));
+            Function<Document, Optional<Document>> reducer) {
+        static final Scope NAMES_ONLY = labelled(Map.of()).withReducer(_ -> Optional.of(Document.empty()));
 
         static Scope labelled(Map<String, String> labels) {
             return new Scope(Namespace.NONE, labels, Map.of(), Optional::of);
@@ -53,8 +53,8 @@ final class ResourceWatch {
                     key.namespace(), Map.of(), Map.of("metadata.name", key.name()), Optional::of);
         }
 
-        Scope keeping(Function<Document, Optional<Document>> part) {
-            return new Scope(namespace, labels, fields, part);
+        Scope withReducer(Function<Document, Optional<Document>> newReducer) {
+            return new Scope(namespace, labels, fields, newReducer);
         }
     }
 
@@ -67,7 +67,7 @@ final class ResourceWatch {
 
     private volatile boolean failedOnce;
     private volatile boolean denied;
-    private volatile Optional<ProbeFailure> refusal = Optional.empty();
+    private volatile Optional<ProbeFailure> listFailure = Optional.empty();
 
     /**
      * @param onChange called after every change; must not block
@@ -76,7 +76,7 @@ final class ResourceWatch {
             MemberConnection connection,
             ApiCatalog.Resource resource,
             Scope scope,
-            CacheBudget budget,
+            InformerCacheBudget budget,
             Runnable onChange) {
 
         this.connection = connection;
@@ -105,7 +105,7 @@ final class ResourceWatch {
                 new InformerStore(
                         type,
                         budget,
-                        object -> scope.cached().apply(document(object)),
+                        object -> scope.reducer().apply(toDocument(object)),
                         () -> !informer.isWatching(),
                         this::changed);
         informer.removeNamespaceIndex().itemStore(store);
@@ -115,7 +115,7 @@ final class ResourceWatch {
     void start() {
 
         informer.exceptionHandler((_, failure) -> {
-            failed(failure);
+            onFailure(failure);
             return true;
         });
         informer.start().whenComplete((_, _) -> onChange.run());
@@ -146,7 +146,7 @@ final class ResourceWatch {
     /**
  * Returns the API error of the initial list until a retry succeeds, or the failure for an exceeded budget.
  */
-    Optional<ProbeFailure> refusal() {
+    Optional<ProbeFailure> listFailure() {
         if (hasOverflowed()) {
             return Optional.of(
                     new ProbeFailure(
@@ -155,7 +155,7 @@ final class ResourceWatch {
                                     + type
                                     + " exceed its share of the control node's memory"));
         }
-        return isSynced() ? Optional.empty() : refusal;
+        return isSynced() ? Optional.empty() : listFailure;
     }
 
     /** Returns true if a list or watch has failed at any time. */
@@ -170,7 +170,7 @@ final class ResourceWatch {
         return denied;
     }
 
-    private void failed(Throwable failure) {
+    private void onFailure(Throwable failure) {
         failedOnce = true;
         LOG.debug(
                 "event=watch-failed member={} type={} reason=\"{}\"",
@@ -178,13 +178,13 @@ final class ResourceWatch {
                 type,
                 failure.getMessage());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof KubernetesClientException refused && refused.getStatus() != null) {
+            if (cause instanceof KubernetesClientException apiError && apiError.getStatus() != null) {
                 String detail =
                         "list %s: %s (HTTP %d)"
                                 .formatted(
-                                        type, refused.getStatus().getMessage(), refused.getCode());
-                denied = refused.getCode() == 403 || refused.getCode() == 404;
-                refusal = Optional.of(ProbeFailure.of(refused.getCode(), true, detail));
+                                        type, apiError.getStatus().getMessage(), apiError.getCode());
+                denied = apiError.getCode() == 403 || apiError.getCode() == 404;
+                listFailure = Optional.of(ProbeFailure.of(apiError.getCode(), true, detail));
             }
         }
     }
@@ -202,7 +202,7 @@ final class ResourceWatch {
         onChange.run();
     }
 
-    private Document document(GenericKubernetesResource object) {
+    private Document toDocument(GenericKubernetesResource object) {
         object.getMetadata().setManagedFields(null); // most of the bytes, and unused
         return Document.parse(connection.client().getKubernetesSerialization().asJson(object));
     }

@@ -2,10 +2,10 @@ package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * @param ports the target ports by name; if slices differ, the lowest number
  */
-record ServiceEndpoints(List<Endpoint> endpoints, List<ServicePort> ports) {
+record ServiceEndpoints(List<ServiceEndpoint> endpoints, List<ServicePort> ports) {
     /** Groups the member's own EndpointSlices by Service, without those that hold DNS names. */
     static Map<ServiceRef, List<Document>> slicesByService(MemberSnapshot snapshot) {
         Map<ServiceRef, List<Document>> slices = new HashMap<>();
@@ -30,7 +30,7 @@ record ServiceEndpoints(List<Endpoint> endpoints, List<ServicePort> ports) {
             Map<String, String> labels = slice.labels();
             String service = labels.get("kubernetes.io/service-name");
             if (service != null
-                    && !labels.containsKey(Marks.DERIVED)
+                    && !labels.containsKey(ManagedMetadata.DERIVED)
                     && !slice.text("addressType").equals("FQDN")) {
                 slices.computeIfAbsent(
                                 new ServiceRef(slice.namespace(), service), _ -> new ArrayList<>())
@@ -47,24 +47,24 @@ record ServiceEndpoints(List<Endpoint> endpoints, List<ServicePort> ports) {
                 byName.merge(
                         port.name(),
                         port,
-                        (one, other) -> one.port() <= other.port() ? one : other);
+                        (first, second) -> first.port() <= second.port() ? first : second);
             }
         }
-        List<ServicePort> common = List.copyOf(byName.values());
-        Map<String, Endpoint> byAddress = new TreeMap<>();
+        List<ServicePort> commonPorts = List.copyOf(byName.values());
+        Map<String, ServiceEndpoint> byAddress = new TreeMap<>();
         for (Document slice : slices) {
             List<ServicePort> ports = ports(slice);
-            if (ports.isEmpty() && !common.isEmpty()) {
+            if (ports.isEmpty() && !commonPorts.isEmpty()) {
                 continue; // These pods have none of the named target ports.
             }
             for (JsonNode entry : slice.items("endpoints")) {
-                Endpoint endpoint = endpoint(entry, ports.equals(common) ? List.of() : ports);
+                ServiceEndpoint endpoint = endpoint(entry, ports.equals(commonPorts) ? List.of() : ports);
                 // An address occurs twice while it moves between slices or pods.
                 byAddress.merge(
-                        endpoint.address(), endpoint, (one, other) -> one.ready() ? one : other);
+                        endpoint.address(), endpoint, (first, second) -> first.ready() ? first : second);
             }
         }
-        return new ServiceEndpoints(List.copyOf(byAddress.values()), common);
+        return new ServiceEndpoints(List.copyOf(byAddress.values()), commonPorts);
     }
 
     private static List<ServicePort> ports(Document slice) {
@@ -77,8 +77,8 @@ record ServiceEndpoints(List<Endpoint> endpoints, List<ServicePort> ports) {
     }
 
     /** Only the first address of an endpoint counts, as in kube-proxy. */
-    private static Endpoint endpoint(JsonNode entry, List<ServicePort> ports) {
-        return new Endpoint(
+    private static ServiceEndpoint endpoint(JsonNode entry, List<ServicePort> ports) {
+        return new ServiceEndpoint(
                 entry.path("addresses").path(0).asText(),
                 Optional.ofNullable(entry.path("hostname").textValue()),
                 entry.path("conditions").path("ready").asBoolean(true),

@@ -2,9 +2,9 @@ package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.members.ExportTerms;
+import dev.portolan.members.ExportSettings;
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.imports.DerivedService;
 import dev.portolan.members.imports.ImportNames;
 import dev.portolan.model.cluster.ClusterName;
@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 final class ServiceReports {
     /** The default of {@code sessionAffinityConfig} in Kubernetes. */
-    private static final int USUAL_AFFINITY_SECONDS = 10_800;
+    private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
 
     /**
  * The maximum number of reported ports, because merging and matching them takes quadratic time. Kubernetes allows 20,000.
@@ -45,24 +45,24 @@ final class ServiceReports {
     static Map<ServiceRef, MemberService> of(
             ClusterName member,
             MemberSnapshot snapshot,
-            Map<ServiceRef, ExportTerms> exports,
+            Map<ServiceRef, ExportSettings> exports,
             Optional<Gateway> gateway,
             FederationUid federation) {
         Map<ServiceRef, List<Document>> slices = ServiceEndpoints.slicesByService(snapshot);
-        Map<ServiceRef, Document> ownExports = ownExports(snapshot);
+        Map<ServiceRef, Document> localExports = localExports(snapshot);
         Map<ServiceRef, List<String>> imports = importIps(snapshot);
         Map<ServiceRef, MemberService> reports = new TreeMap<>();
         for (Document service : snapshot.all(ResourceType.SERVICES)) {
             ServiceRef ref = new ServiceRef(service.namespace(), service.name());
-            boolean carried =
-                    Marks.isOurs(service, federation)
-                            && !service.labels().containsKey(Marks.DERIVED);
-            if (carried || exports.containsKey(ref) || ownExports.containsKey(ref)) {
-                Optional<Document> own = Optional.ofNullable(ownExports.get(ref));
-                ExportTerms terms =
-                        exports.getOrDefault(ref, ExportTerms.NONE)
-                                .and(own.map(ExportTerms::of).orElse(ExportTerms.NONE))
-                                .and(ExportTerms.of(service));
+            boolean propagated =
+                    ManagedMetadata.isManagedBy(service, federation)
+                            && !service.labels().containsKey(ManagedMetadata.DERIVED);
+            if (propagated || exports.containsKey(ref) || localExports.containsKey(ref)) {
+                Optional<Document> localExport = Optional.ofNullable(localExports.get(ref));
+                ExportSettings settings =
+                        exports.getOrDefault(ref, ExportSettings.NONE)
+                                .merge(localExport.map(ExportSettings::of).orElse(ExportSettings.NONE))
+                                .merge(ExportSettings.of(service));
                 reports.put(
                         ref,
                         report(
@@ -71,8 +71,8 @@ final class ServiceReports {
                                 ServiceEndpoints.of(slices.getOrDefault(ref, List.of())),
                                 imports.getOrDefault(ref, List.of()),
                                 gateway,
-                                terms,
-                                own.map(export -> export.createdAt().orElse(Instant.EPOCH))));
+                                settings,
+                                localExport.map(export -> export.createdAt().orElse(Instant.EPOCH))));
             }
         }
         imports.forEach(
@@ -84,14 +84,14 @@ final class ServiceReports {
     private static MemberService report(
             ClusterName member,
             Document service,
-            ServiceEndpoints behind,
+            ServiceEndpoints endpoints,
             List<String> importIps,
             Optional<Gateway> gateway,
-            ExportTerms terms,
+            ExportSettings settings,
             Optional<Instant> exportedAt) {
         boolean headless = service.text("spec", "clusterIP").equals("None");
         Map<String, String> labels = new HashMap<>(service.labels());
-        labels.remove(Marks.FEDERATION);
+        labels.remove(ManagedMetadata.FEDERATION);
         return new MemberService(
                 service.namespace(),
                 new MemberService.Spec(
@@ -102,15 +102,15 @@ final class ServiceReports {
                         headless ? List.of() : DerivedService.clusterIps(service),
                         importIps,
                         gatewayAddresses(service, gateway),
-                        behind.endpoints(),
-                        terms.answer(),
+                        endpoints.endpoints(),
+                        settings.answer(),
                         labels,
-                        behind.ports(),
+                        endpoints.ports(),
                         sessionAffinity(service),
                         exportedAt,
                         Optional.empty(),
-                        terms.drains(member),
-                        terms.metadata(),
+                        settings.isDrained(member),
+                        settings.metadata(),
                         service.read(TrafficSettings.class, "spec"),
                         service.text("spec", "type").equals("ExternalName")));
     }
@@ -131,7 +131,7 @@ final class ServiceReports {
                         Map.of()));
     }
 
-    private static Map<ServiceRef, Document> ownExports(MemberSnapshot snapshot) {
+    private static Map<ServiceRef, Document> localExports(MemberSnapshot snapshot) {
         Map<ServiceRef, Document> exports = new HashMap<>();
         for (Document export : snapshot.all(ResourceType.SERVICE_EXPORTS)) {
             if (!export.has("metadata", "deletionTimestamp")) {
@@ -145,7 +145,7 @@ final class ServiceReports {
         return service.text("spec", "sessionAffinity").equals("ClientIP")
                 ? Optional.of(
                         service.at("spec", "sessionAffinityConfig", "clientIP", "timeoutSeconds")
-                                .asInt(USUAL_AFFINITY_SECONDS))
+                                .asInt(DEFAULT_AFFINITY_SECONDS))
                 : Optional.empty();
     }
 
@@ -176,20 +176,20 @@ final class ServiceReports {
         if (service.text("spec", "type").equals("ExternalName")) {
             return List.of();
         }
-        List<String> balanced =
+        List<String> loadBalancerIps =
                 service.items("status", "loadBalancer", "ingress").stream()
                         .map(ingress -> ingress.path("ip").asText())
                         .filter(ip -> !ip.isEmpty())
                         .sorted()
                         .toList();
-        return balanced.isEmpty() ? gateway.map(Gateway::address).stream().toList() : balanced;
+        return loadBalancerIps.isEmpty() ? gateway.map(Gateway::address).stream().toList() : loadBalancerIps;
     }
 
     private static Map<ServiceRef, List<String>> importIps(MemberSnapshot snapshot) {
         Map<ServiceRef, List<String>> ips = new HashMap<>();
         for (Document service : snapshot.all(ResourceType.SERVICES)) {
             String imported = service.labels().getOrDefault(ImportNames.SERVICE_NAME, "");
-            if (service.labels().containsKey(Marks.DERIVED) && !imported.isEmpty()) {
+            if (service.labels().containsKey(ManagedMetadata.DERIVED) && !imported.isEmpty()) {
                 ips.put(
                         new ServiceRef(service.namespace(), imported),
                         DerivedService.importIps(service));

@@ -1,7 +1,7 @@
 package dev.portolan.members.observe;
 
-import dev.portolan.members.Marks;
-import dev.portolan.members.apply.Copy;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,28 +14,28 @@ import java.util.Set;
 
 /**
  * The observed state of a propagated object in one member cluster. Pod counts come from the kind's own fields, and are 0 for kinds without pods.
- * @param applied the template revision from which the object was rendered
- * @param content the digest of the applied manifest
- * @param settled whether the member's controller has observed the latest generation
- * @param wanted the desired number of pods, such as {@code spec.replicas}
- * @param observed the total resource requests of its scheduled pods
+ * @param appliedRevision the template revision from which the object was rendered
+ * @param contentDigest the digest of the applied manifest
+ * @param generationObserved whether the member's controller has observed the latest generation
+ * @param desired the desired number of pods, such as {@code spec.replicas}
+ * @param podRequests the total resource requests of its scheduled pods
  * @param running the number of its pods that are bound to nodes
- * @param waiting the unschedulable pods, if any
+ * @param unschedulable the unschedulable pods, if any
  * @param refused present while the member refuses to create pods
  * @param confirmedReady the ready pods that a move may rely on; see {@link ReadinessProbation}
  */
 public record WorkloadReport(
-        Optional<Revision> applied,
-        String content,
-        boolean settled,
-        int wanted,
+        Optional<Revision> appliedRevision,
+        String contentDigest,
+        boolean generationObserved,
+        int desired,
         int replicas,
         int ready,
         int updated,
         int available,
-        ResourceVector observed,
+        ResourceVector podRequests,
         int running,
-        Optional<Waiting> waiting,
+        Optional<UnschedulablePods> unschedulable,
         Optional<Refused> refused,
         int confirmedReady) {
     /**
@@ -49,20 +49,20 @@ public record WorkloadReport(
     /**
  * The pods of a workload that fit on no node.
  * @param since the time when the first of them became unschedulable
- * @param why the message of the member's scheduler for that pod
+ * @param message the message of the member's scheduler for that pod
  */
-    public record Waiting(int pods, Instant since, String why) {
-        Waiting and(Waiting other) {
-            boolean isFirst = !other.since.isBefore(since);
-            return new Waiting(
-                    pods + other.pods, isFirst ? since : other.since, isFirst ? why : other.why);
+    public record UnschedulablePods(int pods, Instant since, String message) {
+        UnschedulablePods merge(UnschedulablePods other) {
+            boolean isEarlier = !other.since.isBefore(since);
+            return new UnschedulablePods(
+                    pods + other.pods, isEarlier ? since : other.since, isEarlier ? message : other.message);
         }
     }
 
     /**
  * Returns a report for pods whose workload is already deleted or not yet in the cache.
  */
-    static WorkloadReport ofPods(ResourceVector observed, int running) {
+    static WorkloadReport ofOrphanedPods(ResourceVector podRequests, int running) {
         return new WorkloadReport(
                 Optional.empty(),
                 "",
@@ -72,7 +72,7 @@ public record WorkloadReport(
                 0,
                 0,
                 0,
-                observed,
+                podRequests,
                 running,
                 Optional.empty(),
                 Optional.empty(),
@@ -82,26 +82,26 @@ public record WorkloadReport(
     static WorkloadReport of(
             ResourceKey key,
             Document live,
-            ResourceVector observed,
+            ResourceVector podRequests,
             int running,
-            Optional<Waiting> waiting) {
+            Optional<UnschedulablePods> unschedulable) {
         long generation = live.at("metadata", "generation").asLong();
-        boolean settled =
+        boolean generationObserved =
                 !REPORTS_GENERATION.contains(key.type())
                         || live.at("status", "observedGeneration").asLong() >= generation;
         Counts counts = counts(key.type(), live);
         return new WorkloadReport(
-                Marks.revision(live),
-                Marks.content(live),
-                settled,
-                counts.wanted(),
+                ManagedMetadata.revision(live),
+                ManagedMetadata.contentDigest(live),
+                generationObserved,
+                counts.desired(),
                 counts.replicas(),
                 counts.ready(),
                 counts.updated(),
                 counts.available(),
-                observed,
+                podRequests,
                 running,
-                waiting,
+                unschedulable,
                 Optional.empty(),
                 counts.ready());
     }
@@ -109,24 +109,24 @@ public record WorkloadReport(
     /**
  * Returns a copy with the refusal set and {@code confirmedReady} capped at the limit.
  */
-    WorkloadReport with(Optional<Refused> refusal, int confirmed) {
+    WorkloadReport withRefusalAndReadyLimit(Optional<Refused> refusal, int readyLimit) {
         return new WorkloadReport(
-                applied,
-                content,
-                settled,
-                wanted,
+                appliedRevision,
+                contentDigest,
+                generationObserved,
+                desired,
                 replicas,
                 ready,
                 updated,
                 available,
-                observed,
+                podRequests,
                 running,
-                waiting,
+                unschedulable,
                 refusal,
-                Math.min(ready, confirmed));
+                Math.min(ready, readyLimit));
     }
 
-    private record Counts(int wanted, int replicas, int ready, int updated, int available) {
+    private record Counts(int desired, int replicas, int ready, int updated, int available) {
         static final Counts NONE = new Counts(0, 0, 0, 0, 0);
     }
 
@@ -143,38 +143,38 @@ public record WorkloadReport(
                 || type.equals(ResourceType.REPLICA_SETS)) {
             return new Counts(
                     live.at("spec", "replicas").asInt(1),
-                    status(live, "replicas"),
-                    status(live, "readyReplicas"),
-                    status(live, "updatedReplicas"),
-                    status(live, "availableReplicas"));
+                    statusCount(live, "replicas"),
+                    statusCount(live, "readyReplicas"),
+                    statusCount(live, "updatedReplicas"),
+                    statusCount(live, "availableReplicas"));
         }
         if (type.equals(ResourceType.DAEMON_SETS)) {
             return new Counts(
-                    status(live, "desiredNumberScheduled"),
-                    status(live, "currentNumberScheduled"),
-                    status(live, "numberReady"),
-                    status(live, "updatedNumberScheduled"),
-                    status(live, "numberAvailable"));
+                    statusCount(live, "desiredNumberScheduled"),
+                    statusCount(live, "currentNumberScheduled"),
+                    statusCount(live, "numberReady"),
+                    statusCount(live, "updatedNumberScheduled"),
+                    statusCount(live, "numberAvailable"));
         }
         if (type.equals(ResourceType.JOBS)) {
-            int active = status(live, "active");
-            int done = status(live, "succeeded");
+            int active = statusCount(live, "active");
+            int succeeded = statusCount(live, "succeeded");
             int completions = live.at("spec", "completions").asInt(1);
             // Active pods include Pending ones.
-            int ready = status(live, "ready") + done;
-            return new Counts(completions, active + done, ready, active + done, ready);
+            int ready = statusCount(live, "ready") + succeeded;
+            return new Counts(completions, active + succeeded, ready, active + succeeded, ready);
         }
         return Counts.NONE;
     }
 
-    private static int status(Document live, String field) {
+    private static int statusCount(Document live, String field) {
         return Math.max(0, live.at("status", field).asInt());
     }
 
     /**
  * Returns the counts that pace a move. Ready pods above the desired number are about to terminate and do not count.
  */
-    Copy copy() {
-        return new Copy(wanted, Math.min(wanted, confirmedReady));
+    MemberReplicaCounts replicaCounts() {
+        return new MemberReplicaCounts(desired, Math.min(desired, confirmedReady));
     }
 }

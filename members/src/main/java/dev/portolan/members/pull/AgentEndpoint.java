@@ -1,6 +1,6 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.model.cluster.ClusterName;
 
 import io.vertx.core.http.HttpServerRequest;
@@ -30,17 +30,17 @@ public final class AgentEndpoint {
                             + PullProtocol.TUNNEL
                             + ")");
     private static final int MAX_BODY_BYTES = 64 * 1024;
-    private static final int MAX_REGISTRATIONS = 256;
+    private static final int MAX_CONCURRENT_REGISTRATIONS = 256;
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(5);
 
     private final AgentRegistry registry;
     private final Supplier<Optional<AgentTunnels>> tunnels;
-    private final Semaphore strangers = new Semaphore(MAX_REGISTRATIONS);
+    private final Semaphore anonymousPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
  * A separate limit, so that unauthenticated clients cannot block the renewals of registered agents.
  */
-    private final Semaphore agents = new Semaphore(MAX_REGISTRATIONS);
+    private final Semaphore agentPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
  * @param tunnels supplies this node's tunnels; empty unless it is the leader
@@ -52,9 +52,9 @@ public final class AgentEndpoint {
 
     /**
  * Handles a request on its event loop.
- * @param client the client's verified certificate chain; empty if it presented none
+ * @param clientChain the client's verified certificate chain; empty if it presented none
  */
-    public void handle(HttpServerRequest request, List<X509Certificate> client) {
+    public void handle(HttpServerRequest request, List<X509Certificate> clientChain) {
         Matcher path = PATH.matcher(String.valueOf(request.path()));
         if (!path.matches()) {
             reply(request, 404, "this path is not part of pull mode");
@@ -62,7 +62,7 @@ public final class AgentEndpoint {
         }
         var member = new ClusterName(path.group(1));
         Optional<String> clientKey =
-                client.stream()
+                clientChain.stream()
                         .findFirst()
                         .map(certificate ->
                                 Base64.getEncoder()
@@ -76,23 +76,23 @@ public final class AgentEndpoint {
 
     private void acceptTunnel(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
-        Optional<AgentTunnels> leading = tunnels.get();
-        if (leading.isEmpty()) {
+        Optional<AgentTunnels> leaderTunnels = tunnels.get();
+        if (leaderTunnels.isEmpty()) {
             reply(request, 503, "this control node is not the leader");
-        } else if (!registry.isAgent(member, clientKey)) {
-            reply(request, 403, RegistrationRule.UNKNOWN);
+        } else if (!registry.isRegisteredAgent(member, clientKey)) {
+            reply(request, 403, RegistrationRule.INVALID_CREDENTIALS);
         } else if (!request.canUpgradeToWebSocket()) {
             reply(request, 400, "a tunnel request must be a WebSocket upgrade");
         } else {
             BooleanSupplier valid =
-                    () -> tunnels.get().isPresent() && registry.isAgent(member, clientKey);
-            request.toWebSocket().onSuccess(socket -> leading.get().offer(member, socket, valid));
+                    () -> tunnels.get().isPresent() && registry.isRegisteredAgent(member, clientKey);
+            request.toWebSocket().onSuccess(socket -> leaderTunnels.get().addIdleTunnel(member, socket, valid));
         }
     }
 
     private void register(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
-        Semaphore registrations = registry.isAgent(member, clientKey) ? agents : strangers;
+        Semaphore permits = registry.isRegisteredAgent(member, clientKey) ? agentPermits : anonymousPermits;
         String length = String.valueOf(request.getHeader("Content-Length"));
         if (!length.matches("\\d{1,9}")
                 || Integer.parseInt(length) > MAX_BODY_BYTES
@@ -101,7 +101,7 @@ public final class AgentEndpoint {
                     request,
                     413,
                     "a registration needs a Content-Length of at most " + MAX_BODY_BYTES);
-        } else if (!registrations.tryAcquire()) {
+        } else if (!permits.tryAcquire()) {
             reply(request, 429, "too many registrations at once; try again");
         } else {
             var body = request.body();
@@ -112,13 +112,13 @@ public final class AgentEndpoint {
                             var outcome =
                                     registry.register(
                                             member,
-                                            Futures.await(body, BODY_TIMEOUT).getBytes(),
+                                            VertxFutures.await(body, BODY_TIMEOUT).getBytes(),
                                             clientKey);
                             reply(request, outcome.status(), outcome.text());
                         } catch (IOException | InterruptedException e) {
                             reply(request, 408, "the body did not arrive: " + e.getMessage());
                         } finally {
-                            registrations.release();
+                            permits.release();
                         }
                     });
         }

@@ -1,6 +1,6 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -22,9 +22,9 @@ import java.util.Optional;
  * @param publicKey a base64 SubjectPublicKeyInfo
  * @param privateKey base64 PKCS #8
  * @param certificate PEM; empty before the first registration
- * @param usedToken the digest of the last join token that the agent used
+ * @param usedTokenDigest the digest of the last join token that the agent used
  */
-record AgentIdentity(String publicKey, String privateKey, String certificate, String usedToken) {
+record AgentIdentity(String publicKey, String privateKey, String certificate, String usedTokenDigest) {
     static final ResourceKey SECRET =
             new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-agent");
 
@@ -45,7 +45,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
     }
 
     /** Returns empty if the Secret holds no key yet. */
-    static Optional<AgentIdentity> read(SecretKeys secret) {
+    static Optional<AgentIdentity> read(SecretData secret) {
         return secret.value("private-key")
                 .map(key ->
                         new AgentIdentity(
@@ -56,7 +56,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
     }
 
     AgentIdentity withCertificate(String pem) {
-        return new AgentIdentity(publicKey, privateKey, pem, usedToken);
+        return new AgentIdentity(publicKey, privateKey, pem, usedTokenDigest);
     }
 
     Map<String, String> secretValues() {
@@ -68,7 +68,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
                 "certificate",
                 certificate,
                 "used-token",
-                usedToken);
+                usedTokenDigest);
     }
 
     PemKeyCertOptions keyAndCertificate() {

@@ -1,10 +1,10 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberToken;
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -33,13 +33,13 @@ final class AgentRegistration {
 
     record Registered(AgentIdentity identity, Instant renewAfter) {}
 
-    private final MemberConnection member;
+    private final MemberConnection connection;
     private final PullOptions options;
     private final Vertx vertx;
-    private @Nullable AgentIdentity candidate;
+    private @Nullable AgentIdentity pendingIdentity;
 
-    AgentRegistration(MemberConnection member, PullOptions options, Vertx vertx) {
-        this.member = member;
+    AgentRegistration(MemberConnection connection, PullOptions options, Vertx vertx) {
+        this.connection = connection;
         this.options = options;
         this.vertx = vertx;
     }
@@ -52,24 +52,24 @@ final class AgentRegistration {
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
         Optional<AgentIdentity> saved =
                 readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);
-        Optional<JoinToken> unused =
+        Optional<JoinToken> unusedToken =
                 readSecret(JoinToken.SECRET)
                         .flatMap(secret -> secret.value(JoinToken.VALUE_KEY))
                         .map(JoinToken::new)
                         .filter(token ->
                                 !token.digest()
-                                        .equals(saved.map(AgentIdentity::usedToken).orElse("")));
+                                        .equals(saved.map(AgentIdentity::usedTokenDigest).orElse("")));
         AgentIdentity identity =
-                unused.map(this::identityFor)
+                unusedToken.map(this::identityFor)
                         .or(() -> saved)
                         .orElseThrow(() ->
                                 new IOException(
                                         JoinToken.SECRET
                                                 + " is missing; create it with `portolan"
                                                 + " join-token`"));
-        MemberToken token = MemberToken.request(member, TOKEN_LIFETIME, now);
-        AgentRegistry.Reply reply = post(node, identity, unused, token);
-        if (reply.status() == 403 && unused.isPresent() && saved.isPresent()) {
+        MemberToken token = MemberToken.request(connection, TOKEN_LIFETIME, now);
+        AgentRegistry.Reply reply = post(node, identity, unusedToken, token);
+        if (reply.status() == 403 && unusedToken.isPresent() && saved.isPresent()) {
             identity = saved.get(); // an expired token must not block the renewal
             reply = post(node, identity, Optional.empty(), token);
         }
@@ -83,10 +83,10 @@ final class AgentRegistration {
      * Each token gets a new key, which revokes the old one. Retries of one token share their key.
      */
     private AgentIdentity identityFor(JoinToken token) {
-        if (candidate == null || !candidate.usedToken().equals(token.digest())) {
-            candidate = AgentIdentity.generate(token);
+        if (pendingIdentity == null || !pendingIdentity.usedTokenDigest().equals(token.digest())) {
+            pendingIdentity = AgentIdentity.generate(token);
         }
-        return candidate;
+        return pendingIdentity;
     }
 
     private AgentRegistry.Reply post(
@@ -96,7 +96,7 @@ final class AgentRegistration {
                 new PullProtocol.Registration(
                         joinToken.map(JoinToken::value).orElse(""),
                         identity.publicKey(),
-                        options.memberAuthority(),
+                        options.memberCaCertificate(),
                         token.value());
         ClientSSLOptions tls = options.controlTls();
         if (joinToken.isEmpty()) {
@@ -107,12 +107,12 @@ final class AgentRegistration {
                         .setMethod(HttpMethod.POST)
                         .setHost(node.getHost())
                         .setPort(PullOptions.port(node))
-                        .setURI(PullProtocol.path(member.member(), PullProtocol.REGISTRATION))
+                        .setURI(PullProtocol.path(connection.member(), PullProtocol.REGISTRATION))
                         .setSsl(true)
                         .setSslOptions(tls);
         HttpClient http = vertx.createHttpClient();
         try {
-            return Futures.await(
+            return VertxFutures.await(
                     http.request(target)
                             .compose(request -> {
                                 Future<AgentRegistry.Reply> reply =
@@ -132,19 +132,19 @@ final class AgentRegistration {
         }
     }
 
-    private Optional<SecretKeys> readSecret(ResourceKey key) {
-        MemberApi.Answer answer = member.api().get(path(key));
-        return answer.code() == 404
+    private Optional<SecretData> readSecret(ResourceKey key) {
+        MemberApi.Response response = connection.api().get(path(key));
+        return response.code() == 404
                 ? Optional.empty()
-                : Optional.of(new SecretKeys(member.api().require("read " + key, answer)));
+                : Optional.of(new SecretData(connection.api().requireSuccess("read " + key, response)));
     }
 
     private AgentIdentity save(AgentIdentity identity) {
-        Document secret = SecretKeys.create(AgentIdentity.SECRET, identity.secretValues());
-        member.api()
-                .require(
+        Document secret = SecretData.create(AgentIdentity.SECRET, identity.secretValues());
+        connection.api()
+                .requireSuccess(
                         "write " + AgentIdentity.SECRET,
-                        member.api()
+                        connection.api()
                                 .send(
                                         "PATCH",
                                         path(AgentIdentity.SECRET),

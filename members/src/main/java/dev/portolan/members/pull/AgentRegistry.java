@@ -1,12 +1,12 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
@@ -55,10 +55,10 @@ public final class AgentRegistry {
     /**
  * Returns true if the key is that of the member's registered agent. Reads only the local store, so it does not block.
  */
-    boolean isAgent(ClusterName member, Optional<String> clientKey) {
-        return secret(member)
+    boolean isRegisteredAgent(ClusterName member, Optional<String> clientKey) {
+        return credentialsSecret(member)
                 .filter(secret ->
-                        RegistrationRule.isAgent(new SecretKeys(secret.content()), clientKey))
+                        RegistrationRule.isRegisteredAgent(new SecretData(secret.content()), clientKey))
                 .isPresent();
     }
 
@@ -73,12 +73,12 @@ public final class AgentRegistry {
                             .generatePublic(
                                     new X509EncodedKeySpec(
                                             Base64.getDecoder().decode(request.publicKey())));
-            Optional<StoredObject> secret = secret(member);
+            Optional<StoredObject> secret = credentialsSecret(member);
             if (secret.isEmpty()) {
-                return denied(RegistrationRule.UNKNOWN);
+                return denied(RegistrationRule.INVALID_CREDENTIALS);
             }
             return switch (RegistrationRule.decide(
-                    new SecretKeys(secret.get().content()), request, clientKey, clock.instant())) {
+                    new SecretData(secret.get().content()), request, clientKey, clock.instant())) {
                 case RegistrationRule.Denied(String reason) -> denied(reason);
                 case RegistrationRule.Accepted(Document changed) ->
                         commit(
@@ -106,11 +106,11 @@ public final class AgentRegistry {
                 403, reason + "; run `portolan join --mode pull` or `portolan join-token` again");
     }
 
-    private Optional<StoredObject> secret(ClusterName member) {
-        return store.get(MemberCluster.key(member), ReadLevel.LOCAL)
+    private Optional<StoredObject> credentialsSecret(ClusterName member) {
+        return store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
                 .map(object -> MemberCluster.read(object.content()).spec())
                 .filter(spec -> spec.mode() == ConnectionMode.Pull)
                 .flatMap(MemberCluster.Spec::credentialsRef)
-                .flatMap(reference -> store.get(reference.key(), ReadLevel.LOCAL));
+                .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL));
     }
 }

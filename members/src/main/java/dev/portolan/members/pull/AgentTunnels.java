@@ -49,7 +49,7 @@ public final class AgentTunnels {
     private final Object proxyLock = new Object();
 
     /** Guarded by this; the newest tunnel is the last. */
-    private final Map<ClusterName, Deque<IdleTunnel>> idle = new HashMap<>();
+    private final Map<ClusterName, Deque<IdleTunnel>> idleTunnels = new HashMap<>();
 
     /** Guarded by {@link #proxyLock}; started for the first member in pull mode. */
     private @Nullable HttpServer proxy;
@@ -67,7 +67,7 @@ public final class AgentTunnels {
             if (proxy == null) {
                 proxy =
                         vertx.createHttpServer()
-                                .requestHandler(this::connect)
+                                .requestHandler(this::handleConnect)
                                 .listen(0, "127.0.0.1")
                                 .await();
                 vertx.setPeriodic(SWEEP_INTERVAL.toMillis(), _ -> sweep());
@@ -79,13 +79,13 @@ public final class AgentTunnels {
     /**
      * @param valid becomes false when the agent is revoked or this node stops leading
      */
-    synchronized void offer(ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
+    synchronized void addIdleTunnel(ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
         socket.exceptionHandler(failure ->
                 LOG.debug(
                         "event=tunnel-broken member={} reason=\"{}\"",
                         member,
                         failure.getMessage()));
-        Deque<IdleTunnel> tunnels = idle.computeIfAbsent(member, _ -> new ArrayDeque<>());
+        Deque<IdleTunnel> tunnels = idleTunnels.computeIfAbsent(member, _ -> new ArrayDeque<>());
         tunnels.addLast(new IdleTunnel(socket, valid));
         if (tunnels.size() > MAX_IDLE_PER_MEMBER) {
             tunnels.removeFirst().socket().close();
@@ -93,12 +93,12 @@ public final class AgentTunnels {
     }
 
     private synchronized void sweep() {
-        idle.values().forEach(tunnels -> tunnels.removeIf(AgentTunnels::closeIfInvalid));
-        idle.values().removeIf(Deque::isEmpty);
+        idleTunnels.values().forEach(tunnels -> tunnels.removeIf(AgentTunnels::closeIfInvalid));
+        idleTunnels.values().removeIf(Deque::isEmpty);
     }
 
-    private synchronized Optional<ServerWebSocket> take(ClusterName member) {
-        Deque<IdleTunnel> tunnels = idle.getOrDefault(member, new ArrayDeque<>());
+    private synchronized Optional<ServerWebSocket> pollIdleTunnel(ClusterName member) {
+        Deque<IdleTunnel> tunnels = idleTunnels.getOrDefault(member, new ArrayDeque<>());
         tunnels.removeIf(AgentTunnels::closeIfInvalid);
         return Optional.ofNullable(tunnels.pollLast()).map(IdleTunnel::socket);
     }
@@ -111,7 +111,7 @@ public final class AgentTunnels {
         return invalid;
     }
 
-    private void connect(HttpServerRequest request) {
+    private void handleConnect(HttpServerRequest request) {
         authenticate(request)
                 .ifPresentOrElse(
                         member -> dial(request, member, DIAL_ATTEMPTS),
@@ -135,11 +135,11 @@ public final class AgentTunnels {
     }
 
     private void dial(HttpServerRequest request, ClusterName member, int attemptsLeft) {
-        Optional<ServerWebSocket> tunnel = take(member);
+        Optional<ServerWebSocket> tunnel = pollIdleTunnel(member);
         if (tunnel.isPresent()) {
             request.toNetSocket()
                     .onComplete(
-                            client -> Splice.join(tunnel.get(), client), _ -> tunnel.get().close());
+                            client -> TunnelSplicer.splice(tunnel.get(), client), _ -> tunnel.get().close());
         } else if (attemptsLeft > 0) {
             vertx.setTimer(
                     DIAL_RETRY_DELAY.toMillis(), _ -> dial(request, member, attemptsLeft - 1));

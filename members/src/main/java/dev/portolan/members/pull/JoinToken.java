@@ -2,7 +2,7 @@ package dev.portolan.members.pull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -39,7 +39,7 @@ public record JoinToken(String value) {
     /**
  * Returns the data for the member's credentials Secret in the control cluster. It replaces any earlier join token.
  */
-    public Map<String, String> controlValues(Instant expiry) {
+    public Map<String, String> controlSecretValues(Instant expiry) {
         return Map.of(DIGEST_KEY, digest(), EXPIRY_KEY, expiry.toString(), USED_BY_KEY, "");
     }
 
@@ -47,7 +47,7 @@ public record JoinToken(String value) {
  * Returns the Secret to apply in the member.
  */
     public Document memberSecret() {
-        return SecretKeys.create(SECRET, Map.of(VALUE_KEY, value));
+        return SecretData.create(SECRET, Map.of(VALUE_KEY, value));
     }
 
     String digest() {

@@ -65,13 +65,13 @@ public final class PullAgent {
 
     /** Runs until the thread is interrupted. */
     public void run() throws InterruptedException {
-        int node = 0;
+        int nodeIndex = 0;
         Duration backoff = MIN_BACKOFF;
         while (true) {
-            if (offerTunnel(nodes.get(node))) {
+            if (offerTunnel(nodes.get(nodeIndex))) {
                 backoff = MIN_BACKOFF;
             } else {
-                node = (node + 1) % nodes.size();
+                nodeIndex = (nodeIndex + 1) % nodes.size();
                 backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
             }
             Thread.sleep(backoff);
@@ -83,11 +83,11 @@ public final class PullAgent {
      */
     private boolean offerTunnel(URI node) throws InterruptedException {
         try {
-            CountDownLatch spent = dialer.open(node, identity(node));
+            CountDownLatch usedOrClosed = dialer.open(node, ensureRegistered(node));
             failures.succeeded();
             connected = true;
-            while (!spent.await(1, TimeUnit.SECONDS)) {
-                identity(node);
+            while (!usedOrClosed.await(1, TimeUnit.SECONDS)) {
+                ensureRegistered(node);
             }
             return true;
         } catch (IOException | MemberException e) {
@@ -106,14 +106,14 @@ public final class PullAgent {
         }
     }
 
-    private void renewBy(Instant latest) {
-        if (connected && registered != null && registered.renewAfter().isAfter(latest)) {
-            registered = new AgentRegistration.Registered(registered.identity(), latest);
+    private void renewBy(Instant deadline) {
+        if (connected && registered != null && registered.renewAfter().isAfter(deadline)) {
+            registered = new AgentRegistration.Registered(registered.identity(), deadline);
         }
     }
 
     /** Registers or renews if it is due. A failed renewal keeps the credentials that still work. */
-    private AgentIdentity identity(URI node) throws IOException, InterruptedException {
+    private AgentIdentity ensureRegistered(URI node) throws IOException, InterruptedException {
         AgentRegistration.Registered current = registered;
         if (current == null || clock.instant().isAfter(current.renewAfter())) {
             if (current != null) {

@@ -11,12 +11,12 @@ import java.util.List;
  * The two sides that an agent in pull mode connects.
  *
  * @param controlNodes the API URLs of the control nodes, or of a TCP load balancer before them
- * @param controlAuthority the control cluster's certificate authority, PEM; empty for the system's
+ * @param controlCaCertificate the control cluster's certificate authority, PEM; empty for the system's
  * @param apiServer the member's API server, the only destination of a tunnel
- * @param memberAuthority the certificate authority of that server, PEM
+ * @param memberCaCertificate the certificate authority of that server, PEM
  */
 public record PullOptions(
-        List<URI> controlNodes, String controlAuthority, URI apiServer, String memberAuthority) {
+        List<URI> controlNodes, String controlCaCertificate, URI apiServer, String memberCaCertificate) {
     public PullOptions {
         controlNodes = List.copyOf(controlNodes);
     }
@@ -28,9 +28,9 @@ public record PullOptions(
     /** Returns new TLS options that verify the control cluster. */
     ClientSSLOptions controlTls() {
         var tls = new ClientSSLOptions().setHostnameVerificationAlgorithm("HTTPS");
-        return controlAuthority.isBlank()
+        return controlCaCertificate.isBlank()
                 ? tls
                 : tls.setTrustOptions(
-                        new PemTrustOptions().addCertValue(Buffer.buffer(controlAuthority)));
+                        new PemTrustOptions().addCertValue(Buffer.buffer(controlCaCertificate)));
     }
 }

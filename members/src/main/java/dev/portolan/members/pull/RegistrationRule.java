@@ -1,7 +1,7 @@
 package dev.portolan.members.pull;
 
 import dev.portolan.members.connect.MemberToken;
-import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
@@ -17,7 +17,7 @@ final class RegistrationRule {
     /**
  * The message for every unauthenticated client. It does not reveal whether the member exists.
  */
-    static final String UNKNOWN = "the join token or certificate is not valid for this member";
+    static final String INVALID_CREDENTIALS = "the join token or certificate is not valid for this member";
 
     private static final String AGENT_KEY = "agent.pub";
 
@@ -35,28 +35,28 @@ final class RegistrationRule {
     /**
      * @param clientKey the public key of the verified client certificate, if there is one
      */
-    static boolean isAgent(SecretKeys secret, Optional<String> clientKey) {
+    static boolean isRegisteredAgent(SecretData secret, Optional<String> clientKey) {
         return clientKey.isPresent() && clientKey.equals(secret.value(AGENT_KEY));
     }
 
     static Decision decide(
-            SecretKeys secret,
+            SecretData secret,
             PullProtocol.Registration request,
             Optional<String> clientKey,
             Instant now) {
         Map<String, String> values = new TreeMap<>();
         values.put(MemberToken.TOKEN_KEY, request.memberToken());
-        values.put(MemberToken.AUTHORITY_KEY, request.memberAuthority());
+        values.put(MemberToken.CA_CERTIFICATE_KEY, request.memberAuthority());
         if (request.joinToken().isEmpty()) {
-            boolean renews =
-                    isAgent(secret, clientKey)
+            boolean isRenewal =
+                    isRegisteredAgent(secret, clientKey)
                             && clientKey.equals(Optional.of(request.publicKey()));
-            return renews ? new Accepted(secret.with(values)) : new Denied(UNKNOWN);
+            return isRenewal ? new Accepted(secret.with(values)) : new Denied(INVALID_CREDENTIALS);
         }
         if (!secret.value(JoinToken.DIGEST_KEY)
                 .orElse("")
                 .equals(new JoinToken(request.joinToken()).digest())) {
-            return new Denied(UNKNOWN);
+            return new Denied(INVALID_CREDENTIALS);
         }
         Instant expiry =
                 secret.value(JoinToken.EXPIRY_KEY).map(Instant::parse).orElse(Instant.EPOCH);

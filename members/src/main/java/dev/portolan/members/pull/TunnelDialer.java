@@ -1,6 +1,6 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.model.cluster.ClusterName;
 
 import io.vertx.core.Vertx;
@@ -29,7 +29,7 @@ final class TunnelDialer {
  */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
 
-    private static final int SILENCE_SECONDS = 10;
+    private static final int READ_IDLE_TIMEOUT_SECONDS = 10;
 
     private final Vertx vertx;
     private final ClusterName member;
@@ -41,10 +41,10 @@ final class TunnelDialer {
         this.vertx = vertx;
         this.member = member;
         this.options = options;
-        var client = new WebSocketClientOptions();
-        client.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
-                .setReadIdleTimeout(SILENCE_SECONDS);
-        webSockets = vertx.createWebSocketClient(client);
+        var clientOptions = new WebSocketClientOptions();
+        clientOptions.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
+                .setReadIdleTimeout(READ_IDLE_TIMEOUT_SECONDS);
+        webSockets = vertx.createWebSocketClient(clientOptions);
         tcp = vertx.createNetClient();
     }
 
@@ -64,19 +64,19 @@ final class TunnelDialer {
                         .setSslOptions(
                                 options.controlTls()
                                         .setKeyCertOptions(identity.keyAndCertificate()));
-        var spent = new CountDownLatch(1);
+        var usedOrClosed = new CountDownLatch(1);
         ClientWebSocket tunnel = webSockets.webSocket();
         tunnel.exceptionHandler(
                 failure -> LOG.debug("event=tunnel-broken reason=\"{}\"", failure.getMessage()));
-        tunnel.closeHandler(_ -> spent.countDown());
-        tunnel.handler(first -> {
-            spent.countDown();
-            forward(tunnel, first);
+        tunnel.closeHandler(_ -> usedOrClosed.countDown());
+        tunnel.handler(firstChunk -> {
+            usedOrClosed.countDown();
+            forward(tunnel, firstChunk);
         });
-        Futures.await(
+        VertxFutures.await(
                 tunnel.connect(target).onSuccess(_ -> keepAlive(tunnel)),
                 CONNECT_TIMEOUT.multipliedBy(2));
-        return spent;
+        return usedOrClosed;
     }
 
     private void keepAlive(ClientWebSocket tunnel) {
@@ -91,13 +91,13 @@ final class TunnelDialer {
                 });
     }
 
-    private void forward(ClientWebSocket tunnel, Buffer first) {
+    private void forward(ClientWebSocket tunnel, Buffer firstChunk) {
         tunnel.pause();
         tcp.connect(PullOptions.port(options.apiServer()), options.apiServer().getHost())
                 .onComplete(
                         apiServer -> {
-                            apiServer.write(first);
-                            Splice.join(tunnel, apiServer);
+                            apiServer.write(firstChunk);
+                            TunnelSplicer.splice(tunnel, apiServer);
                         },
                         failure -> {
                             LOG.debug(

@@ -1,7 +1,7 @@
 package dev.portolan.members.report;
 
-import dev.portolan.members.apply.Intent;
-import dev.portolan.members.apply.Intents;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.observe.MemberObserver;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
@@ -35,12 +35,12 @@ public final class AppliedTypes {
     }
 
     /** Returns the types to list for each member because of the current placements. */
-    static Map<ClusterName, Set<ResourceType>> placed(Intents intents) {
+    static Map<ClusterName, Set<ResourceType>> placedTypesByMember(DesiredState desiredState) {
         Map<ClusterName, Set<ResourceType>> types = new HashMap<>();
-        for (Intent intent : intents.byKey().values()) {
-            if (!MemberObserver.alwaysWatches(intent.key().type())) {
-                for (ClusterName member : intent.shares().keySet()) {
-                    types.computeIfAbsent(member, _ -> new TreeSet<>()).add(intent.key().type());
+        for (DesiredObject desired : desiredState.byKey().values()) {
+            if (!MemberObserver.alwaysWatches(desired.key().type())) {
+                for (ClusterName member : desired.shares().keySet()) {
+                    types.computeIfAbsent(member, _ -> new TreeSet<>()).add(desired.key().type());
                 }
             }
         }
@@ -52,10 +52,10 @@ public final class AppliedTypes {
             MemberCluster.Status before, MemberView view, Set<ResourceType> placed) {
         Set<ResourceType> types = read(before);
         if (view.isReady()) {
-            types.removeAll(view.facts().synced());
+            types.removeAll(view.facts().syncedTypes());
         }
         types.addAll(placed);
-        view.carried().keySet().stream()
+        view.managedObjects().keySet().stream()
                 .map(ResourceKey::type)
                 .filter(type -> !MemberObserver.alwaysWatches(type))
                 .forEach(types::add);

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 
 /**
  * Filters measured round trips before they are stored. Jitter is dropped. An increase is stored at
- * once, but counts for placement only after {@link #HOLD}. A decrease counts at once, because load
+ * once, but counts for placement only after {@link #HOLD_TIME}. A decrease counts at once, because load
  * and queueing only ever add delay. Pure: the state is in the samples, and survives a leader
  * change.
  */
 final class LatencyDamping {
-    static final Duration HOLD = Duration.ofSeconds(30);
+    static final Duration HOLD_TIME = Duration.ofSeconds(30);
 
     private LatencyDamping() {}
 
@@ -31,19 +31,19 @@ final class LatencyDamping {
         if (measured.isEmpty()) {
             return stored;
         }
-        Map<ClusterName, LatencySample> known = new HashMap<>();
-        stored.forEach(sample -> known.put(sample.to(), sample));
+        Map<ClusterName, LatencySample> storedByPeer = new HashMap<>();
+        stored.forEach(sample -> storedByPeer.put(sample.to(), sample));
         return measured.stream()
                 .map(sample -> sample.withRise(Optional.empty()))
-                .map(sample -> next(known.getOrDefault(sample.to(), sample), sample, now))
+                .map(sample -> next(storedByPeer.getOrDefault(sample.to(), sample), sample, now))
                 .toList();
     }
 
     /** Returns the time until the next increase has lasted long enough, at most {@code limit}. */
     static Duration untilNextHoldEnds(Stream<LatencySample> stored, Instant now, Duration limit) {
         return stored.flatMap(sample -> sample.rise().stream())
-                .map(rise -> Duration.between(now, rise.since().plus(HOLD)))
-                .filter(left -> left.isPositive() && left.compareTo(limit) < 0)
+                .map(rise -> Duration.between(now, rise.since().plus(HOLD_TIME)))
+                .filter(remaining -> remaining.isPositive() && remaining.compareTo(limit) < 0)
                 .min(Comparator.naturalOrder())
                 .orElse(limit);
     }
@@ -57,7 +57,7 @@ final class LatencyDamping {
         Rise before = stored.rise().orElseGet(() -> new Rise(stored.p50Millis(), median, now));
         double lowest = Math.min(before.lowestMillis(), median);
         Rise rise =
-                now.isBefore(before.since().plus(HOLD))
+                now.isBefore(before.since().plus(HOLD_TIME))
                         ? new Rise(before.fromMillis(), lowest, before.since())
                         : new Rise(lowest, median, now);
         boolean elevated =

@@ -20,14 +20,14 @@ final class ServiceReportBudget {
 
     private final long maxBytes;
     private final Map<Namespace, Long> usedBytes = new HashMap<>();
-    private final Set<Namespace> exceeded = new HashSet<>();
+    private final Set<Namespace> exceededNamespaces = new HashSet<>();
 
     ServiceReportBudget(long maxBytesPerNamespace) {
         this.maxBytes = maxBytesPerNamespace;
     }
 
     void addStored(MemberService report) {
-        usedBytes.merge(report.namespace(), bytes(report), Long::sum);
+        usedBytes.merge(report.namespace(), estimateBytes(report), Long::sum);
     }
 
     /**
@@ -35,40 +35,40 @@ final class ServiceReportBudget {
      * written.
      */
     boolean tryReplace(Optional<MemberService> before, MemberService after) {
-        long growth = bytes(after) - before.map(ServiceReportBudget::bytes).orElse(0L);
-        if (growth > 0 && usedBytes.getOrDefault(after.namespace(), 0L) + growth > maxBytes) {
-            exceeded.add(after.namespace());
+        long growthBytes = estimateBytes(after) - before.map(ServiceReportBudget::estimateBytes).orElse(0L);
+        if (growthBytes > 0 && usedBytes.getOrDefault(after.namespace(), 0L) + growthBytes > maxBytes) {
+            exceededNamespaces.add(after.namespace());
             return false;
         }
-        usedBytes.merge(after.namespace(), growth, Long::sum);
+        usedBytes.merge(after.namespace(), growthBytes, Long::sum);
         return true;
     }
 
     /** Returns the namespaces in which a change was refused. */
-    Set<Namespace> exceeded() {
-        return exceeded;
+    Set<Namespace> exceededNamespaces() {
+        return exceededNamespaces;
     }
 
-    private static long bytes(MemberService report) {
+    private static long estimateBytes(MemberService report) {
         MemberService.Spec spec = report.spec();
         return BYTES_PER_REPORT
-                + bytes(spec.ports())
-                + bytes(spec.targetPorts())
-                + bytes(spec.labels())
-                + bytes(spec.exportedMetadata().labels())
-                + bytes(spec.exportedMetadata().annotations())
+                + estimateBytes(spec.ports())
+                + estimateBytes(spec.targetPorts())
+                + estimateBytes(spec.labels())
+                + estimateBytes(spec.exportedMetadata().labels())
+                + estimateBytes(spec.exportedMetadata().annotations())
                 + spec.endpoints().stream()
-                        .mapToLong(endpoint -> BYTES_PER_ENTRY + bytes(endpoint.ports()))
+                        .mapToLong(endpoint -> BYTES_PER_ENTRY + estimateBytes(endpoint.ports()))
                         .sum();
     }
 
-    private static long bytes(List<ServicePort> ports) {
+    private static long estimateBytes(List<ServicePort> ports) {
         return ports.stream()
                 .mapToLong(port -> BYTES_PER_ENTRY + port.appProtocol().length())
                 .sum();
     }
 
-    private static long bytes(Map<String, String> entries) {
+    private static long estimateBytes(Map<String, String> entries) {
         return entries.entrySet().stream()
                 .mapToLong(entry ->
                         BYTES_PER_ENTRY + entry.getKey().length() + entry.getValue().length())

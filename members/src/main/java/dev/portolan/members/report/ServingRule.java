@@ -2,7 +2,7 @@ package dev.portolan.members.report;
 
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
-import dev.portolan.members.observe.Contact;
+import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -25,11 +25,11 @@ final class ServingRule {
     /**
  * Members lost within this many heartbeat timeouts of each other count as one outage.
  */
-    private static final int AT_ONCE_TIMEOUTS = 4;
+    private static final int MASS_OUTAGE_WINDOW_TIMEOUTS = 4;
 
     private final Collection<MemberCluster> members;
     private final Map<ClusterName, MemberView> views;
-    private final Duration atOnce;
+    private final Duration massOutageWindow;
     private final Instant now;
 
     /**
@@ -42,43 +42,43 @@ final class ServingRule {
             Instant now) {
         this.members = members;
         this.views = views;
-        this.atOnce = options.heartbeatTimeout().multipliedBy(AT_ONCE_TIMEOUTS);
+        this.massOutageWindow = options.heartbeatTimeout().multipliedBy(MASS_OUTAGE_WINDOW_TIMEOUTS);
         this.now = now;
     }
 
     /** Returns the member's condition, or empty if it has never been Ready. */
     Optional<Condition> condition(MemberCluster member, MemberView.Health health) {
         if (health.ready().orElse(false)) {
-            return of("True", "MemberReady", "the member is Ready");
+            return servingCondition("True", "MemberReady", "the member is Ready");
         }
         Optional<Condition> before = member.condition(MemberCluster.SERVING);
         if (!member.wasEverReady()
-                || health.contact() == Contact.ANSWERING
+                || health.liveness() == ProbeLiveness.ANSWERING
                 || member.lostSince().isPresent()) {
             return before;
         }
-        if (health.contact() == Contact.REFUSING) {
-            return of(
+        if (health.liveness() == ProbeLiveness.REFUSING) {
+            return servingCondition(
                     "True",
                     "ApiServerAlive",
                     "the API server refuses requests, so the member is up; workloads and traffic"
                             + " stay");
         }
         if (members.stream().anyMatch(peer -> reaches(peer, member.name()))) {
-            return of(
+            return servingCondition(
                     "True",
                     "ReachedByPeers",
                     "the agents of other members still reach it; workloads and traffic stay");
         }
-        if (health.contact() == Contact.NOT_PROBED) {
-            return of(
+        if (health.liveness() == ProbeLiveness.NOT_PROBED) {
+            return servingCondition(
                     "Unknown",
                     "NotProbed",
                     "the member cannot be probed (see the condition Ready); workloads stay");
         }
         return massOutage(member)
                 .or(() ->
-                        of(
+                        servingCondition(
                                 "False",
                                 "MemberLost",
                                 "neither the control cluster nor another member's agent finds it"
@@ -90,15 +90,15 @@ final class ServingRule {
     /** Returns true if a peer's live agent has measured the target and has not lost it since. */
     private boolean reaches(MemberCluster peer, ClusterName target) {
         MemberView view = views.get(peer.name());
-        boolean live =
+        boolean agentAlive =
                 (view == null || view.health().ready().isEmpty())
                         ? peer.isReady() && peer.isAgentReady()
                         : view.isReady() && view.health().agent().isReady();
         AgentReport report =
-                view == null || view.report().equals(AgentReport.NOTHING)
+                view == null || view.agentReport().equals(AgentReport.EMPTY)
                         ? new AgentReport(peer.status().latency(), peer.status().unreachable())
-                        : view.report();
-        return live
+                        : view.agentReport();
+        return agentAlive
                 && !report.unreachable().contains(target)
                 && report.latency().stream().anyMatch(sample -> sample.to().equals(target));
     }
@@ -107,7 +107,7 @@ final class ServingRule {
  * Returns Unknown if a majority of the members, and at least two, appear lost together. Members lost much earlier do not count, or they would suspend failover forever.
  */
     private Optional<Condition> massOutage(MemberCluster member) {
-        Instant earliest = member.notReadySince().orElse(now).minus(atOnce);
+        Instant earliest = member.notReadySince().orElse(now).minus(massOutageWindow);
         List<MemberCluster> counted =
                 members.stream()
                         .filter(MemberCluster::wasEverReady)
@@ -117,7 +117,7 @@ final class ServingRule {
         if (lost < 2 || 2 * lost <= counted.size()) {
             return Optional.empty();
         }
-        return of(
+        return servingCondition(
                 "Unknown",
                 "MostMembersLost",
                 lost
@@ -136,11 +136,11 @@ final class ServingRule {
         if (view == null) {
             return !member.isReady();
         }
-        return view.health().contact() == Contact.NONE
+        return view.health().liveness() == ProbeLiveness.NONE
                 || !view.health().ready().orElse(member.isReady());
     }
 
-    private Optional<Condition> of(String status, String reason, String message) {
+    private Optional<Condition> servingCondition(String status, String reason, String message) {
         return Optional.of(new Condition(MemberCluster.SERVING, status, reason, message, now));
     }
 }

@@ -43,7 +43,7 @@ final class StatusFields {
         conditions.add(next);
     }
 
-    static Optional<JsonNode> condition(Document object, String type) {
+    static Optional<JsonNode> findCondition(Document object, String type) {
         return object.items("status", "conditions").stream()
                 .filter(condition -> condition.path("type").asText().equals(type))
                 .findFirst();
@@ -52,7 +52,7 @@ final class StatusFields {
     /**
      * Returns a timestamp of the template and of each copy. Kubernetes' timestamps sort as text.
      */
-    static Stream<String> times(ObjectNode status, Collection<Document> copies, String field) {
+    static Stream<String> timestamps(ObjectNode status, Collection<Document> copies, String field) {
         return Stream.concat(
                         Stream.of(status.path(field).asText()),
                         copies.stream().map(copy -> copy.text("status", field)))

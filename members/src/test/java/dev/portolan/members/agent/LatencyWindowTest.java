@@ -13,7 +13,7 @@ class LatencyWindowTest {
     private static final ClusterName LON = new ClusterName("lon");
 
     @Test
-    void percentilesAreValuesThatWereMeasured() {
+    void percentilesUseNearestRank() {
         LatencyWindow window = LatencyWindow.empty(100);
         for (int i = 1; i <= 100; i++) {
             window = window.plus(i, Instant.ofEpochSecond(i));
@@ -23,7 +23,7 @@ class LatencyWindowTest {
     }
 
     @Test
-    void forgetsTheOldestSoThatTheMedianFollowsAChange() {
+    void evictsOldestSamplesSoMedianFollowsChange() {
         LatencyWindow window = LatencyWindow.empty(9);
         for (int i = 0; i < 9; i++) {
             window = window.plus(10, Instant.EPOCH);
@@ -43,7 +43,7 @@ class LatencyWindowTest {
     }
 
     @Test
-    void leavesOutWhatIsNoTime() {
+    void ignoresNegativeAndNonFiniteSamples() {
         LatencyWindow window = LatencyWindow.empty(9);
         assertThat(window.plus(Double.NaN, Instant.EPOCH).plus(-1, Instant.EPOCH))
                 .isEqualTo(window);

@@ -30,10 +30,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 class MemberAgentIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final ClusterName LON = new ClusterName("lon");
 
-    private final Set<String> sources = ConcurrentHashMap.newKeySet();
+    private final Set<String> sourceAddresses = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connections = new AtomicInteger();
     private final FakeApi api = new FakeApi();
     private final Semaphore running = new Semaphore(1);
@@ -51,11 +51,11 @@ class MemberAgentIT {
         gateway.createContext(
                 "/healthz",
                 exchange -> {
-                    sources.add(exchange.getRemoteAddress().getAddress().getHostAddress());
+                    sourceAddresses.add(exchange.getRemoteAddress().getAddress().getHostAddress());
                     if (clients.add(exchange.getRemoteAddress())) {
                         connections.incrementAndGet();
                     }
-                    pause(delay);
+                    sleep(delay);
                     if (closesConnections) {
                         exchange.getResponseHeaders().set("Connection", "close");
                     }
@@ -66,8 +66,8 @@ class MemberAgentIT {
                     exchange.close();
                 });
         gateway.start();
-        api.peers = List.of(new Peer(LON, "127.0.0.1", gateway.getAddress().getPort()));
-        AgentGate gate =
+        api.peers = List.of(new LatencyPeer(LON, "127.0.0.1", gateway.getAddress().getPort()));
+        AgentPauseGate gate =
                 () -> {
                     running.acquire();
                     running.release();
@@ -76,9 +76,9 @@ class MemberAgentIT {
                 MemberAgent.start(
                         new ClusterName("fra"),
                         api,
-                        new PeerProbe(vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), SOON),
+                        new PeerProbe(vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), TIMEOUT),
                         gate,
-                        AgentPace.DEMO,
+                        AgentTiming.DEMO,
                         InstantSource.system());
     }
 
@@ -91,58 +91,58 @@ class MemberAgentIT {
     }
 
     @Test
-    void measuresOverOneConnectionFromTheMembersOwnAddress() {
-        await().atMost(SOON)
+    void probesOverOneConnectionFromConfiguredSourceAddress() {
+        await().atMost(TIMEOUT)
                 .until(() -> api.latency.size() == 1 && api.latency.getFirst().samples() >= 3);
         assertThat(api.latency.getFirst().to()).isEqualTo(LON);
         assertThat(api.latency.getFirst().p50Millis()).isBetween(20.0, 200.0);
-        assertThat(sources).containsExactly("127.0.0.9");
+        assertThat(sourceAddresses).containsExactly("127.0.0.9");
         assertThat(connections).hasValue(1);
     }
 
     @Test
     void reachesAGatewayThatClosesEveryConnection() {
         closesConnections = true;
-        var probe = new PeerProbe(vertx, Optional.empty(), SOON);
+        var probe = new PeerProbe(vertx, Optional.empty(), TIMEOUT);
         for (int i = 0; i < 3; i++) {
             assertThat(probe.measure(api.peers.getFirst()).await())
-                    .isInstanceOf(AgentStep.Measured.class);
+                    .isInstanceOf(AgentStateMachine.ProbeSucceeded.class);
         }
         assertThat(connections).hasValueGreaterThanOrEqualTo(3);
     }
 
     @Test
-    void aRefusedConnectionCountsAgainstAGatewayButNotAgainstARestartingAgent() {
-        var probe = new PeerProbe(vertx, Optional.empty(), SOON);
-        assertThat(probe.measure(new Peer(LON, "127.0.0.1", 1, false)).await())
-                .isEqualTo(new AgentStep.ProbeFailed(LON));
-        assertThat(probe.measure(new Peer(LON, "127.0.0.1", 1, true)).await())
-                .isEqualTo(new AgentStep.ProbeInconclusive(LON));
+    void refusedConnectionFailsGatewayProbeButIsInconclusiveForAgent() {
+        var probe = new PeerProbe(vertx, Optional.empty(), TIMEOUT);
+        assertThat(probe.measure(new LatencyPeer(LON, "127.0.0.1", 1, false)).await())
+                .isEqualTo(new AgentStateMachine.ProbeFailed(LON));
+        assertThat(probe.measure(new LatencyPeer(LON, "127.0.0.1", 1, true)).await())
+                .isEqualTo(new AgentStateMachine.ProbeInconclusive(LON));
     }
 
     @Test
-    void followsAChangedDelay() {
-        await().atMost(SOON).until(() -> !api.latency.isEmpty());
+    void reportsChangedLatency() {
+        await().atMost(TIMEOUT).until(() -> !api.latency.isEmpty());
         delay = Duration.ofMillis(300);
-        await().atMost(SOON).until(() -> api.latency.getFirst().p50Millis() >= 300);
+        await().atMost(TIMEOUT).until(() -> api.latency.getFirst().p50Millis() >= 300);
     }
 
     @Test
-    void standsStillWithItsMachineAndGoesOnWhereItsApiFails() {
-        await().atMost(SOON).until(() -> api.heartbeats.get() > 1);
+    void pausesAtGateAndSurvivesApiFailures() {
+        await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > 1);
         running.acquireUninterruptibly();
-        await().pollDelay(Duration.ofMillis(300)).atMost(SOON).until(() -> true);
-        int frozen = api.heartbeats.get();
-        await().pollDelay(Duration.ofSeconds(1)).atMost(SOON).until(() -> true);
-        assertThat(api.heartbeats).hasValue(frozen);
+        await().pollDelay(Duration.ofMillis(300)).atMost(TIMEOUT).until(() -> true);
+        int heartbeatsAtPause = api.heartbeats.get();
+        await().pollDelay(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> true);
+        assertThat(api.heartbeats).hasValue(heartbeatsAtPause);
         api.broken = true;
         running.release();
-        await().pollDelay(Duration.ofSeconds(1)).atMost(SOON).until(() -> true);
+        await().pollDelay(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> true);
         api.broken = false;
-        await().atMost(SOON).until(() -> api.heartbeats.get() > frozen);
+        await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > heartbeatsAtPause);
     }
 
-    private static void pause(Duration time) {
+    private static void sleep(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException e) {
@@ -150,31 +150,31 @@ class MemberAgentIT {
         }
     }
 
-    private static final class FakeApi implements AgentApi {
+    private static final class FakeApi implements MemberAgentApi {
         final AtomicInteger heartbeats = new AtomicInteger();
-        volatile List<Peer> peers = List.of();
+        volatile List<LatencyPeer> peers = List.of();
         volatile List<LatencySample> latency = List.of();
         volatile boolean broken;
 
         @Override
         public void renewHeartbeat(Instant now) {
-            check();
+            failIfBroken();
             heartbeats.incrementAndGet();
         }
 
         @Override
-        public List<Peer> readPeers() {
-            check();
+        public List<LatencyPeer> readPeers() {
+            failIfBroken();
             return peers;
         }
 
         @Override
         public void writeReport(AgentReport report) {
-            check();
+            failIfBroken();
             latency = report.latency();
         }
 
-        private void check() {
+        private void failIfBroken() {
             if (broken) {
                 throw new MemberException(
                         new ClusterName("fra"), MemberException.Reason.UNREACHABLE, "broken");

@@ -1,14 +1,14 @@
 package dev.portolan.members.apply;
 
-import static dev.portolan.members.Objects.FEDERATION;
-import static dev.portolan.members.Objects.config;
-import static dev.portolan.members.Objects.json;
-import static dev.portolan.members.Objects.stored;
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.configMap;
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.members.MemberTestManifests.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -17,53 +17,53 @@ import org.junit.jupiter.api.Test;
 import java.util.Optional;
 
 class ApplyGuardTest {
-    private static final FederationUid LOST = new FederationUid("lost");
+    private static final FederationUid OTHER_FEDERATION = new FederationUid("lost");
 
     @Test
-    void aSharedObjectIsForcedOnlyWithTheMembersConsent() {
+    void forcesSharedObjectOnlyWithAdoptionAnnotation() {
         Document shop = json("{'metadata': {'name': 'shop'}}");
-        Document consenting = json("{'metadata': {'annotations': {'portolan.dev/adopt': 'true'}}}");
+        Document adoptable = json("{'metadata': {'annotations': {'portolan.dev/adopt': 'true'}}}");
         ApplyGuard guard = guard(ResourceType.NAMESPACES, shop, true);
         assertThat(guard.mayForce(stamped(shop, FEDERATION, 1))).isFalse();
-        assertThat(guard.mayForce(consenting)).isTrue();
-        assertThat(guard.mayForce(TemplateBody.of(consenting))).isFalse();
-        assertThat(guard(ResourceType.CONFIG_MAPS, config("a"), false).mayForce(config("a")))
+        assertThat(guard.mayForce(adoptable)).isTrue();
+        assertThat(guard.mayForce(TemplateSanitizer.sanitize(adoptable))).isFalse();
+        assertThat(guard(ResourceType.CONFIG_MAPS, configMap("a"), false).mayForce(configMap("a")))
                 .isTrue();
     }
 
     @Test
     void revisionsFenceOnlyWithinAFederation() {
-        ApplyGuard guard = guard(ResourceType.CONFIG_MAPS, config("a"), true);
-        assertThat(guard.refusal(stamped(config("a"), FEDERATION, 1812)))
+        ApplyGuard guard = guard(ResourceType.CONFIG_MAPS, configMap("a"), true);
+        assertThat(guard.reasonToRefuse(stamped(configMap("a"), FEDERATION, 1812)))
                 .contains("the member has revision 1812, which is newer than 35");
-        assertThat(guard.refusal(stamped(config("a"), LOST, 1812))).isEmpty();
+        assertThat(guard.reasonToRefuse(stamped(configMap("a"), OTHER_FEDERATION, 1812))).isEmpty();
     }
 
     @Test
     void adoptionNeedsTheAnnotationAndSparesUnmanagedObjects() {
         assertThat(
-                        guard(ResourceType.CONFIG_MAPS, config("a"), false)
-                                .refusal(stamped(config("a"), LOST, 1)))
+                        guard(ResourceType.CONFIG_MAPS, configMap("a"), false)
+                                .reasonToRefuse(stamped(configMap("a"), OTHER_FEDERATION, 1)))
                 .isPresent();
-        assertThat(guard(ResourceType.CONFIG_MAPS, config("a"), true).refusal(config("a")))
+        assertThat(guard(ResourceType.CONFIG_MAPS, configMap("a"), true).reasonToRefuse(configMap("a")))
                 .isPresent();
     }
 
     @Test
-    void aMembersNamespaceGainsLabelsButKeepsItsOwnValues() {
+    void addsLabelsToExistingNamespaceButRejectsConflicts() {
         ApplyGuard guard =
                 guard(
                         ResourceType.NAMESPACES,
                         json("{'metadata': {'labels': {'enforce': 'privileged'}}}"),
                         false);
-        assertThat(guard.refusal(json("{'metadata': {'labels': {'team': 'a'}}}"))).isEmpty();
+        assertThat(guard.reasonToRefuse(json("{'metadata': {'labels': {'team': 'a'}}}"))).isEmpty();
         assertThat(
-                        guard.refusal(json("{'metadata': {'labels': {'enforce': 'restricted'}}}"))
+                        guard.reasonToRefuse(json("{'metadata': {'labels': {'enforce': 'restricted'}}}"))
                                 .orElseThrow())
                 .contains("metadata.labels.enforce");
     }
 
-    private static ApplyGuard guard(ResourceType type, Document body, boolean adopting) {
+    private static ApplyGuard guard(ResourceType type, Document body, boolean adoptionAllowed) {
         return new ApplyGuard(
                 new ApplyPlan.Apply(
                         stored(type, body, 35).key(),
@@ -71,13 +71,13 @@ class ApplyGuardTest {
                         "new",
                         Optional.empty(),
                         false),
-                adopting);
+                adoptionAllowed);
     }
 
     private static Document stamped(Document body, FederationUid federation, int revision) {
-        return Marks.stamp(body, federation)
+        return ManagedMetadata.stamp(body, federation)
                 .edit(root ->
                         root.withObject("/metadata/annotations")
-                                .put(Marks.REVISION, Integer.toString(revision)));
+                                .put(ManagedMetadata.REVISION, Integer.toString(revision)));
     }
 }

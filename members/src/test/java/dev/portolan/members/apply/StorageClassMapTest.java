@@ -1,7 +1,7 @@
 package dev.portolan.members.apply;
 
-import static dev.portolan.members.Objects.json;
-import static dev.portolan.members.Objects.statefulSet;
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.members.MemberTestManifests.statefulSet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ class StorageClassMapTest {
     private final StorageClassMap map = new StorageClassMap(Map.of("fast", "gp3"));
 
     @Test
-    void mapsAClaimsClassAndTheOldAnnotation() {
+    void mapsStorageClassNameAndLegacyAnnotation() {
         var claim =
                 json(
                         """
@@ -43,7 +43,7 @@ class StorageClassMapTest {
     }
 
     @Test
-    void leavesNamesThatItDoesNotHave() {
+    void keepsUnmappedClassNames() {
         var claim = json("{'kind':'PersistentVolumeClaim','spec':{'storageClassName':'slow'}}");
         assertThat(map.applyTo(claim)).isEqualTo(claim);
     }

@@ -1,6 +1,6 @@
 package dev.portolan.members.connect;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ class ApiCatalogTest {
     }
 
     @Test
-    void namesPathsAsKubernetesDoes() {
+    void buildsKubernetesUrlPaths() {
         assertThat(catalog.find(ResourceType.SERVICES).orElseThrow().path("shop", "web"))
                 .isEqualTo("api/v1/namespaces/shop/services/web");
         assertThat(catalog.find(ResourceType.NODES).orElseThrow().path("", "n1"))
@@ -46,7 +46,7 @@ class ApiCatalogTest {
     }
 
     @Test
-    void readsAllOfDiscoveryFromOneDocument() {
+    void parsesAggregatedDiscovery() {
         var core =
                 json(
                         """
@@ -73,9 +73,9 @@ class ApiCatalogTest {
                                'responseKind': {'kind': 'Deployment'}}]}]}]}
                         """);
         assertThat(ApiCatalog.isAggregated(core)).isTrue();
-        List<ApiCatalog.Resource> read = new ArrayList<>(ApiCatalog.readAggregated(core));
-        read.addAll(ApiCatalog.readAggregated(groups));
-        assertThat(new ApiCatalog(read)).isEqualTo(catalog);
+        List<ApiCatalog.Resource> parsed = new ArrayList<>(ApiCatalog.readAggregated(core));
+        parsed.addAll(ApiCatalog.readAggregated(groups));
+        assertThat(new ApiCatalog(parsed)).isEqualTo(catalog);
     }
 
     private static ApiCatalog catalog() {

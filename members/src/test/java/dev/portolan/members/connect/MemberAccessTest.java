@@ -1,6 +1,6 @@
 package dev.portolan.members.connect;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +23,9 @@ class MemberAccessTest {
             """;
 
     @Test
-    void readsATokenAndHidesIt() {
-        var reading = read(ENDPOINT, "{'token': 'c2VjcmV0'}");
-        assertThat(reading)
+    void readsTokenAndHidesItInToString() {
+        var result = parse(ENDPOINT, "{'token': 'c2VjcmV0'}");
+        assertThat(result)
                 .isInstanceOfSatisfying(
                         MemberAccess.Usable.class,
                         usable -> {
@@ -41,13 +41,13 @@ class MemberAccessTest {
             String data =
                     "{'tls.crt': '%s', 'tls.key': '%s'}"
                             .formatted(
-                                    Base64Text.encode(TestKeys.CERTIFICATE),
-                                    Base64Text.encode(TestKeys.privateKey(algorithm)));
-            assertThat(read(ENDPOINT, data))
+                                    Base64Text.encode(PemTestData.CERTIFICATE),
+                                    Base64Text.encode(PemTestData.privateKey(algorithm)));
+            assertThat(parse(ENDPOINT, data))
                     .isInstanceOfSatisfying(
                             MemberAccess.Usable.class,
                             usable ->
-                                    assertThat(usable.access().credentials().client()).isPresent());
+                                    assertThat(usable.access().credentials().clientCertificate()).isPresent());
         }
     }
 
@@ -62,20 +62,20 @@ class MemberAccessTest {
                     not base64              | {'token':'a'}                             | Secret portolan-system/member-fra, key token: is not base64
                     invalid private key     | {'tls.key':'bm90IG9uZQ=='}                | Secret portolan-system/member-fra, key tls.key: has no private key
                     """)
-    void saysWhatIsWrongWithWhichKey(String what, String data, String message) {
-        assertThat(read(ENDPOINT, data))
+    void errorNamesInvalidSecretKey(String description, String data, String message) {
+        assertThat(parse(ENDPOINT, data))
                 .isInstanceOfSatisfying(
                         MemberAccess.Unusable.class,
                         unusable -> {
                             assertThat(unusable.reason())
-                                    .isEqualTo(MemberDirectory.Reason.CredentialsInvalid);
-                            assertThat(unusable.message()).as(what).startsWith(message);
+                                    .isEqualTo(MemberConnectionRegistry.Reason.CredentialsInvalid);
+                            assertThat(unusable.message()).as(description).startsWith(message);
                         });
     }
 
     @Test
-    void takesTheServerFromTheKubeconfigWhereTheMemberNamesNone() {
-        assertThat(read("", kubeconfig(KUBECONFIG)))
+    void usesKubeconfigServerWhenEndpointIsUnset() {
+        assertThat(parse("", kubeconfig(KUBECONFIG)))
                 .isInstanceOfSatisfying(
                         MemberAccess.Usable.class,
                         usable -> {
@@ -85,11 +85,11 @@ class MemberAccessTest {
     }
 
     @Test
-    void aTokenAloneDoesNotSayWhereTheMemberIs() {
-        assertThat(read("", "{'token': 'c2VjcmV0'}"))
+    void rejectsTokenWithoutEndpoint() {
+        assertThat(parse("", "{'token': 'c2VjcmV0'}"))
                 .isEqualTo(
                         new MemberAccess.Unusable(
-                                MemberDirectory.Reason.CredentialsInvalid,
+                                MemberConnectionRegistry.Reason.CredentialsInvalid,
                                 "Secret portolan-system/member-fra has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443"));
     }
 
@@ -100,41 +100,41 @@ class MemberAccessTest {
                     https://10.0.0.1:6443/, https://10.0.0.1:6443
                     https://Fra.Example.org, https://fra.example.org:443/
                     """)
-    void theSameServerInOtherWordsIsTheSame(String endpoint, String server) {
+    void acceptsEquivalentServerUrls(String endpoint, String server) {
         String text = KUBECONFIG.replace(ENDPOINT, server);
-        assertThat(read(endpoint, kubeconfig(text))).isInstanceOf(MemberAccess.Usable.class);
+        assertThat(parse(endpoint, kubeconfig(text))).isInstanceOf(MemberAccess.Usable.class);
     }
 
     @Test
-    void refusesAKubeconfigOfAnotherServer() {
+    void rejectsKubeconfigWhoseServerDiffersFromEndpoint() {
         assertInvalid(
-                read("https://10.0.0.2:6443", kubeconfig(KUBECONFIG)),
+                parse("https://10.0.0.2:6443", kubeconfig(KUBECONFIG)),
                 "Secret portolan-system/member-fra, key kubeconfig: its server is"
                         + " https://10.0.0.1:6443, but spec.endpoint of the MemberCluster is"
                         + " https://10.0.0.2:6443: make them the same, or leave spec.endpoint out");
     }
 
     @Test
-    void refusesAKubeconfigBesideOtherCredentials() {
+    void rejectsKubeconfigCombinedWithOtherCredentials() {
         String both = kubeconfig(KUBECONFIG).replace("{", "{'token': 'c2VjcmV0', ");
         assertInvalid(
-                read(ENDPOINT, both),
+                parse(ENDPOINT, both),
                 "Secret portolan-system/member-fra, key kubeconfig cannot be combined with token: remove either the kubeconfig or the other keys");
     }
 
-    private static void assertInvalid(MemberAccess.Reading reading, String message) {
-        assertThat(reading)
+    private static void assertInvalid(MemberAccess.ParseResult result, String message) {
+        assertThat(result)
                 .isEqualTo(
                         new MemberAccess.Unusable(
-                                MemberDirectory.Reason.KubeconfigInvalid, message));
+                                MemberConnectionRegistry.Reason.KubeconfigInvalid, message));
     }
 
     private static String kubeconfig(String text) {
         return "{'kubeconfig': '" + Base64Text.encode(text) + "'}";
     }
 
-    private static MemberAccess.Reading read(String endpoint, String data) {
-        return MemberAccess.read(
+    private static MemberAccess.ParseResult parse(String endpoint, String data) {
+        return MemberAccess.parse(
                 spec(endpoint),
                 json(
                         "{'kind': 'Secret', 'metadata': {'namespace': 'portolan-system', 'name':"

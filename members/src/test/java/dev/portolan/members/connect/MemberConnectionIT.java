@@ -34,8 +34,8 @@ class MemberConnectionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Map<String, String> documents = new ConcurrentHashMap<>();
-    private final List<String> asked = new CopyOnWriteArrayList<>();
-    private final MemberClients clients = new MemberClients(TIMEOUT);
+    private final List<String> requestedPaths = new CopyOnWriteArrayList<>();
+    private final MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
     private HttpServer server;
 
     @BeforeEach
@@ -45,7 +45,7 @@ class MemberConnectionIT {
                 "/",
                 exchange -> {
                     String path = exchange.getRequestURI().getPath();
-                    asked.add(path);
+                    requestedPaths.add(path);
                     byte[] body =
                             documents
                                     .getOrDefault(path, "{'kind': 'Status', 'code': 404}")
@@ -67,7 +67,7 @@ class MemberConnectionIT {
     }
 
     @Test
-    void twoRequestsTellAllWhereTheServerAggregates() {
+    void aggregatedDiscoveryTakesTwoRequests() {
         documents.put(
                 "/api",
                 """
@@ -84,11 +84,11 @@ class MemberConnectionIT {
                 """);
 
         assertThat(discover().kinds()).containsExactly("apps/v1/Deployment", "v1/Pod");
-        assertThat(asked).containsExactly("/api", "/apis");
+        assertThat(requestedPaths).containsExactly("/api", "/apis");
     }
 
     @Test
-    void anOlderServerIsAskedForEveryVersionThePreferredOneFirst() {
+    void legacyDiscoveryReadsEveryVersionWithPreferredFirst() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put(
                 "/apis",
@@ -97,9 +97,9 @@ class MemberConnectionIT {
                   'preferredVersion': {'groupVersion': 'apps/v1'},
                   'versions': [{'groupVersion': 'apps/v1beta1'}, {'groupVersion': 'apps/v1'}]}]}
                 """);
-        documents.put("/api/v1", list("v1", "pods", "Pod"));
-        documents.put("/apis/apps/v1", list("apps/v1", "deployments", "Deployment"));
-        documents.put("/apis/apps/v1beta1", list("apps/v1beta1", "deployments", "Deployment"));
+        documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
+        documents.put("/apis/apps/v1", resourceList("apps/v1", "deployments", "Deployment"));
+        documents.put("/apis/apps/v1beta1", resourceList("apps/v1beta1", "deployments", "Deployment"));
 
         ApiCatalog catalog = discover();
 
@@ -112,7 +112,7 @@ class MemberConnectionIT {
     void anImportDoesNotCreateItsNamespace() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put("/apis", "{'kind': 'APIGroupList'}");
-        documents.put("/api/v1", list("v1", "services", "Service"));
+        documents.put("/api/v1", resourceList("v1", "services", "Service"));
         Document derived =
                 Document.parse(
                         """
@@ -127,33 +127,33 @@ class MemberConnectionIT {
 
         try (var connection = new MemberConnection(new ClusterName("fra"), client, TIMEOUT)) {
             assertThatThrownBy(() ->
-                            connection.apply(derived, new Term(1), MemberConnection.Guard.NONE))
+                            connection.apply(derived, new Term(1), MemberConnection.WriteGuard.NONE))
                     .isInstanceOf(MemberException.class);
         }
-        assertThat(asked)
+        assertThat(requestedPaths)
                 .contains("/api/v1/namespaces/gone/services/web")
                 .doesNotContain("/api/v1/namespaces");
     }
 
     @Test
-    void aWrongEndpointIsNamedWithWhatIsWrongThere() throws Exception {
-        try (var plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String there = "https://127.0.0.1:" + plain.getLocalPort();
-            Thread answering = Thread.startVirtualThread(() -> refuse(plain));
-            assertThatThrownBy(() -> discover(there))
+    void connectionErrorNamesEndpointAndCause() throws Exception {
+        try (var plaintextServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String endpoint = "https://127.0.0.1:" + plaintextServer.getLocalPort();
+            Thread serverThread = Thread.startVirtualThread(() -> respondInPlaintext(plaintextServer));
+            assertThatThrownBy(() -> discover(endpoint))
                     .isInstanceOf(MemberException.class)
-                    .hasMessageContaining(there)
+                    .hasMessageContaining(endpoint)
                     .hasMessageEndingWith("the endpoint does not speak TLS");
-            plain.close();
-            answering.join(TIMEOUT);
-            assertThatThrownBy(() -> discover(there))
+            plaintextServer.close();
+            serverThread.join(TIMEOUT);
+            assertThatThrownBy(() -> discover(endpoint))
                     .isInstanceOf(MemberException.class)
-                    .hasMessageContaining(there.substring("https://".length()))
+                    .hasMessageContaining(endpoint.substring("https://".length()))
                     .hasMessageContaining("refused");
         }
     }
 
-    private static void refuse(ServerSocket server) {
+    private static void respondInPlaintext(ServerSocket server) {
         while (true) {
             try (var client = server.accept()) {
                 client.getOutputStream()
@@ -178,7 +178,7 @@ class MemberConnectionIT {
         }
     }
 
-    private static String list(String version, String plural, String kind) {
+    private static String resourceList(String version, String plural, String kind) {
         return """
         {'kind': 'APIResourceList', 'groupVersion': '%s', 'resources': [
           {'name': '%s', 'kind': '%s', 'namespaced': true}]}

@@ -10,11 +10,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Optional;
 
 class MemberKubeconfigTest {
-    private static final String CERTIFICATE = Base64Text.encode(TestKeys.CERTIFICATE);
+    private static final String CERTIFICATE = Base64Text.encode(PemTestData.CERTIFICATE);
 
     @Test
     void readsTheCurrentContextOfSeveral() {
-        MemberKubeconfig read =
+        MemberKubeconfig kubeconfig =
                 read(
                         """
                         current-context: two
@@ -31,46 +31,46 @@ class MemberKubeconfigTest {
                         preferences: {}
                         """
                                 .formatted(CERTIFICATE));
-        assertThat(read.server()).isEqualTo("https://rancher.example.org/k8s/clusters/c-1");
-        assertThat(read.credentials().token()).contains("the-token");
-        assertThat(read.credentials().authority()).contains(TestKeys.CERTIFICATE);
-        assertThat(read.toString()).doesNotContain("the-token");
+        assertThat(kubeconfig.server()).isEqualTo("https://rancher.example.org/k8s/clusters/c-1");
+        assertThat(kubeconfig.credentials().token()).contains("the-token");
+        assertThat(kubeconfig.credentials().caCertificate()).contains(PemTestData.CERTIFICATE);
+        assertThat(kubeconfig.toString()).doesNotContain("the-token");
     }
 
     @Test
-    void readsAClientCertificateAndPrefersWhatIsInlineToFiles() {
-        String key = TestKeys.privateKey("EC");
-        MemberKubeconfig read =
+    void prefersEmbeddedClientCertificateToFileReference() {
+        String key = PemTestData.privateKey("EC");
+        MemberKubeconfig kubeconfig =
                 read(
-                        single(
+                        singleContextKubeconfig(
                                 "server: https://10.0.0.1:6443",
                                 "client-certificate-data: %s, client-certificate: /home/me/x.crt,"
                                                 .formatted(CERTIFICATE)
                                         + " client-key-data: "
                                         + Base64Text.encode(key)));
-        assertThat(read.credentials().client())
-                .contains(new MemberCredentials.ClientCertificate(TestKeys.CERTIFICATE, key));
+        assertThat(kubeconfig.credentials().clientCertificate())
+                .contains(new MemberCredentials.ClientCertificate(PemTestData.CERTIFICATE, key));
     }
 
     @Test
     void readsTheServerName() {
         assertThat(
-                        read(single("server: https://10.0.0.1, tls-server-name: fra", "token: a"))
+                        read(singleContextKubeconfig("server: https://10.0.0.1, tls-server-name: fra", "token: a"))
                                 .credentials()
                                 .serverName())
                 .contains("fra");
     }
 
     @Test
-    void readsANameAndAPassword() {
-        MemberKubeconfig read =
+    void readsBasicAuthentication() {
+        MemberKubeconfig kubeconfig =
                 read(
-                        single(
+                        singleContextKubeconfig(
                                 "server: https://10.0.0.1:6443",
                                 "username: admin, password: swordfish"));
-        assertThat(read.credentials().login())
-                .isEqualTo(Optional.of(new MemberCredentials.Login("admin", "swordfish")));
-        assertThat(read.credentials().login().toString()).doesNotContain("swordfish");
+        assertThat(kubeconfig.credentials().basicAuth())
+                .isEqualTo(Optional.of(new MemberCredentials.BasicAuth("admin", "swordfish")));
+        assertThat(kubeconfig.credentials().basicAuth().toString()).doesNotContain("swordfish");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -93,8 +93,8 @@ class MemberKubeconfigTest {
                     impersonates | token: a, as: root                                     | : as is not supported: use the impersonated
                     nothing      | `tokn: secret`                                         |  has no credentials: it needs a token,
                     """)
-    void refusesAUserThatCannotWorkHere(String what, String user, String message) {
-        String text = single("server: https://10.0.0.1:6443", user.replace("%CRT%", CERTIFICATE));
+    void rejectsInvalidOrUnsupportedUser(String description, String user, String message) {
+        String text = singleContextKubeconfig("server: https://10.0.0.1:6443", user.replace("%CRT%", CERTIFICATE));
         assertInvalid(
                 text,
                 "key kubeconfig: user \"me\"" + (message.startsWith(":") ? "" : " ") + message);
@@ -113,10 +113,10 @@ class MemberKubeconfigTest {
                     insecure     | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would send the credentials to any server
                     a proxy      | server: https://10.0.0.1, proxy-url: 'http://10.0.0.2:3128'    | proxy-url is not supported: members are reached directly
                     """)
-    void refusesAClusterThatCannotBeReachedAsItSays(String what, String cluster, String message) {
+    void rejectsInvalidOrUnsupportedCluster(String description, String cluster, String message) {
 
         assertInvalid(
-                single(cluster, "token: secret"), "key kubeconfig: cluster \"fra\": " + message);
+                singleContextKubeconfig(cluster, "token: secret"), "key kubeconfig: cluster \"fra\": " + message);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -142,11 +142,11 @@ class MemberKubeconfigTest {
                     two documents     | {a: b} --- {token: secret}                                      | , line 1, column 18 is not YAML
                     a pod             | {kind: Pod, contexts: [%CTX%]}                                  | is not a kubeconfig: kind is Pod, not Config
                     """)
-    void saysWhereATextIsNoKubeconfigAndNeverWhatStandsThere(
-            String what, String text, String message) {
+    void locatesParseErrorsWithoutQuotingInput(
+            String description, String text, String message) {
         String context = "{name: fra, context: {cluster: fra, user: me}}";
-        String sign = message.startsWith(",") || message.startsWith(":") ? "" : " ";
-        assertInvalid(text.replace("%CTX%", context), "key kubeconfig" + sign + message);
+        String separator = message.startsWith(",") || message.startsWith(":") ? "" : " ";
+        assertInvalid(text.replace("%CTX%", context), "key kubeconfig" + separator + message);
     }
 
     private static void assertInvalid(String text, String message) {
@@ -160,7 +160,7 @@ class MemberKubeconfigTest {
         return MemberKubeconfig.read("key kubeconfig", text);
     }
 
-    private static String single(String cluster, String user) {
+    private static String singleContextKubeconfig(String cluster, String user) {
         return """
         clusters: [{name: fra, cluster: {%s}}]
         contexts: [{name: fra, context: {cluster: fra, user: me}}]

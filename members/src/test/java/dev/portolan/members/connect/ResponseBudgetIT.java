@@ -34,7 +34,7 @@ class ResponseBudgetIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String EXCEEDED = "need more than 1 MiB";
 
-    private final MemberClients clients = new MemberClients(TIMEOUT);
+    private final MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
     private HttpServer server;
     private MemberConnection member;
 
@@ -80,13 +80,13 @@ class ResponseBudgetIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"endless", "endless?watch=true", "values", "lines"})
-    void anOversizedAnswerIsAbortedAndALongWatchStillWorks(String path) {
+    void abortsOversizedResponseButAllowsLongWatch(String path) {
         assertThatThrownBy(() -> member.api().get(path)).hasMessageContaining(EXCEEDED);
         assertThat(member.api().get("lines?watch=true").code()).isEqualTo(200);
     }
 
     @Test
-    void endlessPagingEnds() {
+    void abortsEndlessPaging() {
         assertThatThrownBy(() ->
                         member.api()
                                 .list(

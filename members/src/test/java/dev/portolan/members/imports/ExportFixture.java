@@ -1,11 +1,11 @@
 package dev.portolan.members.imports;
 
-import dev.portolan.members.Objects;
+import dev.portolan.members.MemberTestManifests;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
@@ -27,11 +27,11 @@ final class ExportFixture {
     static final ServiceRef WEB = new ServiceRef(Namespace.of("shop"), "web");
     static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
 
-    private final List<Exported.Reported> services = new ArrayList<>();
+    private final List<MergedExport.ReportedService> services = new ArrayList<>();
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private ExportedMetadata metadata = ExportedMetadata.NONE;
     private TrafficSettings traffic = TrafficSettings.DEFAULT;
-    private boolean gateways = true;
+    private boolean hasGateways = true;
 
     /**
  * Adds a member, which is Ready unless {@code status} sets conditions.
@@ -43,7 +43,7 @@ final class ExportFixture {
                         + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]";
         MemberCluster member =
                 MemberCluster.read(
-                        Objects.json(
+                        MemberTestManifests.json(
                                 "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://x:1' %s}, 'status': {%s}}"
                                         .formatted(
                                                 name,
@@ -65,30 +65,30 @@ final class ExportFixture {
     /**
  * Adds an exporter with the given number of ready pods, which listen on port 8080.
  */
-    ExportFixture serves(String cluster, int pods) {
-        return serves(cluster, pods, false, Optional.empty(), HTTP);
+    ExportFixture addExporter(String cluster, int pods) {
+        return addExporter(cluster, pods, false, Optional.empty(), HTTP);
     }
 
     /**
  * Sets the exported label and annotation values of the exporters that are added next.
  */
-    ExportFixture labelled(String label, String annotation) {
+    ExportFixture withExportedMetadata(String label, String annotation) {
         metadata =
                 new ExportedMetadata(
                         Map.of("example.org/tier", label), Map.of("example.org/note", annotation));
         return this;
     }
 
-    ExportFixture serves(
+    ExportFixture addExporter(
             String cluster,
             int pods,
             boolean headless,
             Optional<Integer> affinity,
             ServicePort... ports) {
-        List<Endpoint> endpoints =
+        List<ServiceEndpoint> endpoints =
                 IntStream.range(0, pods)
                         .mapToObj(i ->
-                                new Endpoint(
+                                new ServiceEndpoint(
                                         "10." + cluster.length() + "." + i / 250 + "." + i % 250,
                                         headless ? Optional.of("web-" + i) : Optional.empty(),
                                         true,
@@ -104,7 +104,7 @@ final class ExportFixture {
                         List.of(ports),
                         headless ? List.of() : List.of("10.40.0.1"),
                         List.of(),
-                        gateways ? List.of("192.0.2." + cluster.length()) : List.of(),
+                        hasGateways ? List.of("192.0.2." + cluster.length()) : List.of(),
                         endpoints,
                         "",
                         Map.of(),
@@ -121,14 +121,14 @@ final class ExportFixture {
                         traffic,
                         false);
         services.add(
-                new Exported.Reported(
+                new MergedExport.ReportedService(
                         new Revision(services.size() + 1),
                         new MemberService(WEB.namespace(), spec)));
         return this;
     }
 
     /** Sets the routing fields of the exporters that are added next. */
-    ExportFixture routed(String policy, String distribution, String... families) {
+    ExportFixture withTrafficSettings(String policy, String distribution, String... families) {
         traffic = new TrafficSettings(List.of(families), policy, distribution);
         return this;
     }
@@ -137,24 +137,24 @@ final class ExportFixture {
  * Omits the gateway of the exporters that are added next.
  */
     ExportFixture withoutGateways() {
-        gateways = false;
+        hasGateways = false;
         return this;
     }
 
     /** Returns the same exports, moved to another namespace. */
-    List<Exported> exportedFrom(Namespace namespace) {
-        return Exported.of(
+    List<MergedExport> mergedExportsIn(Namespace namespace) {
+        return MergedExport.of(
                 Map.of(new ServiceRef(namespace, WEB.name()), Instant.EPOCH),
                 services.stream()
-                        .map(one ->
-                                new Exported.Reported(
+                        .map(report ->
+                                new MergedExport.ReportedService(
                                         Revision.ZERO,
-                                        new MemberService(namespace, one.service().spec())))
+                                        new MemberService(namespace, report.service().spec())))
                         .toList());
     }
 
-    List<Exported> exported() {
-        return Exported.of(Map.of(WEB, Instant.EPOCH), services);
+    List<MergedExport> mergedExports() {
+        return MergedExport.of(Map.of(WEB, Instant.EPOCH), services);
     }
 
     Map<ClusterName, MemberCluster> members() {

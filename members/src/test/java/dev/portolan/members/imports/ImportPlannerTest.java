@@ -1,12 +1,12 @@
 package dev.portolan.members.imports;
 
-import static dev.portolan.members.Objects.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.members.Objects;
+import dev.portolan.members.MemberTestManifests;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -33,16 +33,16 @@ class ImportPlannerTest {
 
     private final ImportPlanner planner = new ImportPlanner(FEDERATION, Long.MAX_VALUE, _ -> {});
     private final ExportFixture fleet = new ExportFixture();
-    private final Map<ResourceKey, Document> present = new HashMap<>();
+    private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
 
     @BeforeEach
-    void allocateAnAddress() {
-        allocate("'10.40.0.9'");
+    void allocateClusterIp() {
+        setClusterIps("'10.40.0.9'");
     }
 
     @Test
-    void anImportingMemberGetsAServiceAnImportAndASliceForEveryExporter() {
-        fleet.member("lon").member("dublin").serves("lon", 1).serves("dublin", 2);
+    void plansServiceImportDerivedServiceAndSlicePerExporter() {
+        fleet.member("lon").member("dublin").addExporter("lon", 1).addExporter("dublin", 2);
 
         Document service = find(ResourceType.SERVICES, "portolan-import-web");
         assertThat(service.has("spec", "selector")).isFalse();
@@ -53,7 +53,7 @@ class ImportPlannerTest {
         Document imported = find(ResourceType.SERVICE_IMPORTS, "web");
         assertThat(imported.at("spec"))
                 .isEqualTo(
-                        Objects.json(
+                        MemberTestManifests.json(
                                         """
                                         {'type': 'ClusterSetIP', 'ports': [{'name': 'http', 'protocol': 'TCP', 'port': 80}],
                                          'ips': ['10.40.0.9'], 'ipFamilies': ['IPv4'], 'sessionAffinity': 'None',
@@ -78,10 +78,10 @@ class ImportPlannerTest {
     @Test
     void importsHaveTheLabelsAndAnnotationsOfTheOldestExport() {
         fleet.member("lon")
-                .labelled("gold", "a")
-                .serves("lon", 1)
-                .labelled("tin", "b")
-                .serves("dublin", 1);
+                .withExportedMetadata("gold", "a")
+                .addExporter("lon", 1)
+                .withExportedMetadata("tin", "b")
+                .addExporter("dublin", 1);
 
         for (Document object :
                 List.of(
@@ -100,8 +100,8 @@ class ImportPlannerTest {
         fleet.member("lon", "'podNetwork': 'blue'", "")
                 .member("dublin", "'podNetwork': 'blue'", "")
                 .member("tokyo", "'podNetwork': 'red'", "")
-                .serves("dublin", 2)
-                .serves("tokyo", 1);
+                .addExporter("dublin", 2)
+                .addExporter("tokyo", 1);
 
         assertThat(addresses(slice("dublin"))).containsExactly("10.6.0.0", "10.6.0.1");
         assertThat(addresses(slice("tokyo"))).containsExactly("192.0.2.5");
@@ -111,9 +111,9 @@ class ImportPlannerTest {
     void aHeadlessServiceIsImportedWithoutAnAddressAndWithItsHostnames() {
         fleet.member("lon", "'podNetwork': 'blue'", "")
                 .member("dublin", "'podNetwork': 'blue'", "")
-                .serves("dublin", 2, true, Optional.empty(), ExportFixture.HTTP);
+                .addExporter("dublin", 2, true, Optional.empty(), ExportFixture.HTTP);
 
-        assertThat(derived()).doesNotContainKey(key(ResourceType.SERVICES, "portolan-import-web"));
+        assertThat(plan()).doesNotContainKey(key(ResourceType.SERVICES, "portolan-import-web"));
         assertThat(find(ResourceType.SERVICE_IMPORTS, "web").text("spec", "type"))
                 .isEqualTo("Headless");
         Document slice = slice("dublin");
@@ -122,8 +122,8 @@ class ImportPlannerTest {
     }
 
     @Test
-    void moreEndpointsThanASliceHoldsGetSeveral() {
-        fleet.member("lon").serves("lon", 1_001);
+    void splitsEndpointsAcrossSlicesAtLimit() {
+        fleet.member("lon").addExporter("lon", 1_001);
 
         assertThat(addresses(slice("lon"))).hasSize(1_000);
         assertThat(addresses(slice("lon.2"))).hasSize(1);
@@ -135,8 +135,8 @@ class ImportPlannerTest {
         ServicePort web = new ServicePort("web", "TCP", 80);
         fleet.member("lon")
                 .member("dublin")
-                .serves("lon", 1, false, Optional.of(60), ExportFixture.HTTP)
-                .serves("dublin", 1, false, Optional.empty(), web, unnamed);
+                .addExporter("lon", 1, false, Optional.of(60), ExportFixture.HTTP)
+                .addExporter("dublin", 1, false, Optional.empty(), web, unnamed);
 
         Document service = find(ResourceType.SERVICES, "portolan-import-web");
         assertThat(
@@ -150,74 +150,74 @@ class ImportPlannerTest {
     }
 
     @Test
-    void anImportWaitsForItsAddressAndForAMemberThatKnowsTheKind() {
-        fleet.member("lon").serves("lon", 1);
+    void serviceImportRequiresClusterIpAndCrd() {
+        fleet.member("lon").addExporter("lon", 1);
         ResourceKey imported = key(ResourceType.SERVICE_IMPORTS, "web");
 
-        assertThat(derived(MCS, Map.of()))
+        assertThat(plan(MCS, Map.of()))
                 .containsKey(key(ResourceType.SERVICES, "portolan-import-web"))
                 .doesNotContainKey(imported);
-        assertThat(derived(Set.of(), present)).doesNotContainKey(imported);
+        assertThat(plan(Set.of(), liveObjects)).doesNotContainKey(imported);
         assertThat(
-                        derived(
+                        plan(
                                         Set.of(
                                                 "multicluster.x-k8s.io/v1alpha1/ServiceImport",
                                                 "multicluster.x-k8s.io/v1beta1/ServiceImport"),
-                                        present)
+                                        liveObjects)
                                 .get(imported)
                                 .apiVersion())
                 .isEqualTo("multicluster.x-k8s.io/v1beta1");
     }
 
     @Test
-    void nothingIsImportedWhereTheNamespaceIsMissing() {
-        fleet.member("lon").serves("lon", 1);
+    void importsNothingIfNamespaceIsMissing() {
+        fleet.member("lon").addExporter("lon", 1);
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(), MCS, Map.of());
 
         assertThat(
-                        planner.derivedFor(
+                        planner.plan(
                                 importer,
-                                fleet.exported(),
+                                fleet.mergedExports(),
                                 fleet.members(),
                                 Instant.EPOCH.plusSeconds(60)))
                 .isEmpty();
     }
 
     @Test
-    void namesStayDnsLabels() {
+    void truncatesLongNamesToDistinctDnsLabels() {
         String longest = "a".repeat(63);
-        assertThat(ImportNames.service(longest))
+        assertThat(ImportNames.serviceName(longest))
                 .hasSize(63)
-                .isNotEqualTo(ImportNames.service("a".repeat(62)));
+                .isNotEqualTo(ImportNames.serviceName("a".repeat(62)));
     }
 
     @Test
-    void anExporterGetsNoTrafficOnAPortThatItLost() {
-        var lost = new ServicePort("http", "TCP", 81);
+    void exporterGetsNoTrafficOnPortThatLostConflict() {
+        var conflicting = new ServicePort("http", "TCP", 81);
         fleet.member("lon")
                 .member("dublin")
                 .member("tokyo")
-                .serves("lon", 1)
-                .serves(
+                .addExporter("lon", 1)
+                .addExporter(
                         "dublin",
                         1,
                         false,
                         Optional.empty(),
-                        lost,
+                        conflicting,
                         new ServicePort("admin", "TCP", 90))
-                .serves("tokyo", 1, false, Optional.empty(), lost);
+                .addExporter("tokyo", 1, false, Optional.empty(), conflicting);
 
         assertThat(names(slice("dublin").items("ports"))).containsExactly("admin");
-        assertThat(derived())
+        assertThat(plan())
                 .doesNotContainKey(key(ResourceType.ENDPOINT_SLICES, "portolan-import-web.tokyo"));
     }
 
     @Test
-    void aSilentExporterKeepsThePortThatOnlyItHas() {
+    void unhealthyExporterStillServesPortThatOnlyItHas() {
         fleet.member("lon")
                 .member("dublin", "", "'conditions': []")
-                .serves("lon", 1)
-                .serves(
+                .addExporter("lon", 1)
+                .addExporter(
                         "dublin",
                         1,
                         false,
@@ -230,14 +230,14 @@ class ImportPlannerTest {
     }
 
     @Test
-    void nodesAndZonesOfTheSameNameElsewhereAreNotClose() {
+    void hintsDoNotMatchSameNamedRemoteNodesAndZones() {
         fleet.member("lon", "'podNetwork': 'blue', 'region': 'uk'", "")
                 .member("leeds", "'podNetwork': 'blue', 'region': 'uk'", "")
                 .member("dublin", "'podNetwork': 'blue', 'region': 'ie'", "")
-                .routed("Local", "PreferSameNode")
-                .serves("lon", 1)
-                .serves("leeds", 1)
-                .serves("dublin", 1);
+                .withTrafficSettings("Local", "PreferSameNode")
+                .addExporter("lon", 1)
+                .addExporter("leeds", 1)
+                .addExporter("dublin", 1);
 
         assertThat(slice("lon").node().findValuesAsText("nodeName")).containsExactly("node-0");
         assertThat(slice("leeds").node().findValuesAsText("nodeName")).isEmpty();
@@ -248,62 +248,62 @@ class ImportPlannerTest {
 
     @Test
     void addressesFollowTheExportedFamiliesInTheirOrder() {
-        fleet.member("lon").routed("", "", "IPv6", "IPv4").serves("lon", 1);
+        fleet.member("lon").withTrafficSettings("", "", "IPv6", "IPv4").addExporter("lon", 1);
         assertThat(importField("ipFamilies")).containsExactly("IPv4");
 
-        allocate("'10.40.0.9', 'fd00::9'");
+        setClusterIps("'10.40.0.9', 'fd00::9'");
         assertThat(importField("ips")).containsExactly("fd00::9", "10.40.0.9");
         assertThat(importField("ipFamilies")).containsExactly("IPv6", "IPv4");
     }
 
     @Test
     void anImportOfAFamilyThatTheMemberLacksIsNotReady() {
-        fleet.member("lon").routed("", "", "IPv6").serves("dublin", 1);
+        fleet.member("lon").withTrafficSettings("", "", "IPv6").addExporter("dublin", 1);
 
         assertThat(importField("ips")).isEmpty();
-        assertThat(ready().reason()).isEqualTo("IPFamilyNotSupported");
+        assertThat(readyCondition().reason()).isEqualTo("IPFamilyNotSupported");
     }
 
     @Test
     void anImportNamesTheExportersThatItCannotReach() {
-        fleet.member("lon").member("dublin").withoutGateways().serves("dublin", 1);
-        assertThat(ready().reason()).isEqualTo("NoRoute");
+        fleet.member("lon").member("dublin").withoutGateways().addExporter("dublin", 1);
+        assertThat(readyCondition().reason()).isEqualTo("NoRoute");
 
-        fleet.serves("lon", 1);
-        assertThat(ready().isTrue()).isTrue();
-        assertThat(ready().message()).contains("[dublin]", "podNetwork");
+        fleet.addExporter("lon", 1);
+        assertThat(readyCondition().isTrue()).isTrue();
+        assertThat(readyCondition().message()).contains("[dublin]", "podNetwork");
     }
 
     @Test
-    void anExistingImportOwnsItsSlicesAndOutlivesItsAddress() {
-        fleet.member("lon").serves("lon", 1);
+    void existingImportOwnsItsSlicesAndSurvivesLossOfClusterIp() {
+        fleet.member("lon").addExporter("lon", 1);
         Document first = find(ResourceType.SERVICE_IMPORTS, "web");
-        present.put(
+        liveObjects.put(
                 key(ResourceType.SERVICE_IMPORTS, "web"),
                 first.edit(root -> root.withObject("/metadata").put("uid", "u1")));
 
         assertThat(find(ResourceType.SERVICE_IMPORTS, "web")).isEqualTo(first);
         assertThat(slice("lon").at("metadata", "ownerReferences").findValuesAsText("uid"))
                 .containsExactly("u1");
-        allocate("");
-        assertThat(ready().reason()).isEqualTo("Pending");
+        setClusterIps("");
+        assertThat(readyCondition().reason()).isEqualTo("Pending");
     }
 
     @Test
-    void oversizedImportsStayAsTheyAreAndOthersArePlanned() {
-        fleet.member("lon").serves("lon", 1);
-        Map<ResourceKey, Document> before = derived();
+    void freezesOversizedNamespaceAndPlansOthers() {
+        fleet.member("lon").addExporter("lon", 1);
+        Map<ResourceKey, Document> before = plan();
         Namespace shop = Namespace.of("shop");
         Namespace other = Namespace.of("other");
-        List<Exported> exported = new ArrayList<>(fleet.exportedFrom(other));
-        exported.addAll(0, fleet.serves("lon", 200).exported());
+        List<MergedExport> mergedExports = new ArrayList<>(fleet.mergedExportsIn(other));
+        mergedExports.addAll(0, fleet.addExporter("lon", 200).mergedExports());
         List<Namespace> frozen = new ArrayList<>();
         var importer =
                 new ImportPlanner.Importer(fleet.member(LON), Set.of(shop, other), MCS, before);
 
         var after =
                 new ImportPlanner(FEDERATION, 400_000, frozen::add)
-                        .derivedFor(importer, exported, fleet.members(), Instant.EPOCH);
+                        .plan(importer, mergedExports, fleet.members(), Instant.EPOCH);
 
         assertThat(frozen).containsExactly(shop);
         assertThat(after)
@@ -311,10 +311,10 @@ class ImportPlannerTest {
                 .containsKey(new ResourceKey(ResourceType.SERVICES, other, "portolan-import-web"));
     }
 
-    private void allocate(String clusterIps) {
-        present.put(
+    private void setClusterIps(String clusterIps) {
+        liveObjects.put(
                 key(ResourceType.SERVICES, "portolan-import-web"),
-                Objects.json("{'spec': {'clusterIPs': [" + clusterIps + "]}}"));
+                MemberTestManifests.json("{'spec': {'clusterIPs': [" + clusterIps + "]}}"));
     }
 
     private List<String> hints(String source) {
@@ -327,22 +327,22 @@ class ImportPlannerTest {
                 .toList();
     }
 
-    private Condition ready() {
+    private Condition readyCondition() {
         return Json.read(
                 find(ResourceType.SERVICE_IMPORTS, "web").items("status", "conditions").getFirst(),
                 Condition.class);
     }
 
-    private Map<ResourceKey, Document> derived() {
-        return derived(MCS, present);
+    private Map<ResourceKey, Document> plan() {
+        return plan(MCS, liveObjects);
     }
 
-    private Map<ResourceKey, Document> derived(
+    private Map<ResourceKey, Document> plan(
             Set<String> apis, Map<ResourceKey, Document> objects) {
-        return planner.derivedFor(
+        return planner.plan(
                 new ImportPlanner.Importer(
                         fleet.member(LON), Set.of(Namespace.of("shop")), apis, objects),
-                fleet.exported(),
+                fleet.mergedExports(),
                 fleet.members(),
                 Instant.EPOCH.plusSeconds(60));
     }
@@ -350,16 +350,16 @@ class ImportPlannerTest {
     @Test
     void nothingIsImportedIntoASystemNamespace() {
         Namespace system = Namespace.of("kube-system");
-        List<Exported> exported = fleet.member("lon").serves("lon", 1).exportedFrom(system);
+        List<MergedExport> mergedExports = fleet.member("lon").addExporter("lon", 1).mergedExportsIn(system);
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(system), MCS, Map.of());
-        assertThat(exported).hasSize(1);
-        assertThat(planner.derivedFor(importer, exported, fleet.members(), Instant.EPOCH))
+        assertThat(mergedExports).hasSize(1);
+        assertThat(planner.plan(importer, mergedExports, fleet.members(), Instant.EPOCH))
                 .isEmpty();
     }
 
     private Document find(ResourceType type, String name) {
-        assertThat(derived()).containsKey(key(type, name));
-        return derived().get(key(type, name));
+        assertThat(plan()).containsKey(key(type, name));
+        return plan().get(key(type, name));
     }
 
     private Document slice(String source) {

@@ -13,11 +13,11 @@ import java.util.Map;
  * Tests which of the exporters {@code dublin} and {@code tokyo} receive the traffic of the importer {@code lon}. An exporter is fine, silent (not Ready), serving (not Ready but Serving), drained, unreached (by lon's agent), or without ready endpoints.
  */
 class ImportRoutesTest {
-    private static final String SILENT =
+    private static final String NOT_READY =
             "'conditions': [{'type': 'Ready', 'status': 'False', 'reason': '', 'message': '',"
                     + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]";
     private static final String SERVING =
-            SILENT.replace(
+            NOT_READY.replace(
                     "]",
                     ", {'type': 'Serving', 'status': 'True', 'reason': '', 'message': '',"
                             + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]");
@@ -39,30 +39,30 @@ class ImportRoutesTest {
         "unreached,  without,    dublin",
         "without,    without,    ''",
     })
-    void theBestThatThereIsTakesIt(String dublin, String tokyo, String taking) {
+    void selectsBestAvailableExporters(String dublin, String tokyo, String expected) {
         String unreachable =
                 (dublin.equals("unreached") ? "'dublin'" : "")
                         + (dublin.equals("unreached") && tokyo.equals("unreached") ? "," : "")
                         + (tokyo.equals("unreached") ? "'tokyo'" : "");
         ExportFixture fleet =
                 new ExportFixture().member("lon", "", "'unreachable': [" + unreachable + "]");
-        add(fleet, "dublin", dublin);
-        add(fleet, "tokyo", tokyo);
+        addExporter(fleet, "dublin", dublin);
+        addExporter(fleet, "tokyo", tokyo);
 
         assertThat(
-                        ImportRoutes.open(
+                        ImportRoutes.selectExporters(
                                 fleet.member(new ClusterName("lon")),
-                                fleet.exported().getFirst().exporters(),
+                                fleet.mergedExports().getFirst().exporters(),
                                 fleet.members()))
                 .extracting(ClusterName::value)
-                .containsExactlyInAnyOrder(taking.isEmpty() ? new String[0] : taking.split(" "));
+                .containsExactlyInAnyOrder(expected.isEmpty() ? new String[0] : expected.split(" "));
     }
 
-    private static void add(ExportFixture fleet, String name, String state) {
+    private static void addExporter(ExportFixture fleet, String name, String state) {
         fleet.member(
                         name,
                         state.equals("drained") ? DRAINED : "",
-                        Map.of("silent", SILENT, "serving", SERVING).getOrDefault(state, ""))
-                .serves(name, state.equals("without") ? 0 : 1);
+                        Map.of("silent", NOT_READY, "serving", SERVING).getOrDefault(state, ""))
+                .addExporter(name, state.equals("without") ? 0 : 1);
     }
 }

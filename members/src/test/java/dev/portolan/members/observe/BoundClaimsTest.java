@@ -12,21 +12,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 class BoundClaimsTest {
-    private final Document pages = bound("shop", "pages");
+    private final Document pages = boundClaim("shop", "pages");
 
     @Test
     void listsOnlyClaimsThatKeepData() {
         var claims =
                 List.of(
                         pages,
-                        bound("shop", "data-db-0"),
-                        bound("shop", "new")
+                        boundClaim("shop", "data-db-0"),
+                        boundClaim("shop", "new")
                                 .edit(root -> root.withObject("/status").put("phase", "Pending")),
-                        bound("shop", "deleted")
+                        boundClaim("shop", "deleted")
                                 .edit(root ->
                                         root.withObject("/metadata")
                                                 .put("deletionTimestamp", "2026-01-01T00:00:00Z")),
-                        bound("shop", "scratch")
+                        boundClaim("shop", "scratch")
                                 .edit(root ->
                                         root.withArray("/metadata/ownerReferences")
                                                 .addObject()
@@ -36,19 +36,19 @@ class BoundClaimsTest {
     }
 
     @Test
-    void aNamespaceWithTooManyClaimsDisplacesNoOther() {
-        var flood = IntStream.range(0, 1_500).mapToObj(i -> bound("flood", "c".repeat(200) + i));
+    void namespaceWithTooManyClaimsDoesNotDisplaceOthers() {
+        var flood = IntStream.range(0, 1_500).mapToObj(i -> boundClaim("flood", "c".repeat(200) + i));
         assertThat(BoundClaims.byNamespace(Stream.concat(flood, Stream.of(pages)).toList()))
                 .isEqualTo(Map.of("flood", List.of("*"), "shop", List.of("pages")));
     }
 
     @Test
     void boundsTheNumberOfNamespaces() {
-        var flood = IntStream.range(0, 5_000).mapToObj(i -> bound("n".repeat(55) + i, "data"));
+        var flood = IntStream.range(0, 5_000).mapToObj(i -> boundClaim("n".repeat(55) + i, "data"));
         assertThat(BoundClaims.byNamespace(flood.toList())).isEqualTo(Map.of("*", List.of("*")));
     }
 
-    private static Document bound(String namespace, String name) {
+    private static Document boundClaim(String namespace, String name) {
         return Document.empty()
                 .edit(root -> {
                     root.putObject("metadata").put("namespace", namespace).put("name", name);

@@ -15,38 +15,38 @@ class HeartbeatTrackerTest {
 
     @Test
     void losesTheHeartbeatWhenTheLeaseStopsChanging() {
-        assertThat(read(0, 0).isReady()).isTrue();
-        assertThat(read(29, 0).isReady()).isTrue();
-        assertThat(read(30, 0).reason()).isEqualTo(AgentHealth.Reason.HeartbeatLost);
+        assertThat(readLease(0, 0).isReady()).isTrue();
+        assertThat(readLease(29, 0).isReady()).isTrue();
+        assertThat(readLease(30, 0).reason()).isEqualTo(AgentHealth.Reason.HeartbeatLost);
     }
 
     @Test
     void ordinaryHeartbeatsChangeNothing() {
-        AgentHealth first = read(0, 0);
-        assertThat(read(1000, 1000)).isEqualTo(first);
+        AgentHealth first = readLease(0, 0);
+        assertThat(readLease(1000, 1000)).isEqualTo(first);
     }
 
     @Test
-    void anOldLeaseCountsOnceItChanges() {
-        assertThat(read(0, -9000).isReady()).isFalse();
-        assertThat(read(5, -8995).isReady()).isTrue();
+    void leaseWithOldTimestampIsFreshOnceItChanges() {
+        assertThat(readLease(0, -9000).isReady()).isFalse();
+        assertThat(readLease(5, -8995).isReady()).isTrue();
     }
 
     @Test
     void aNewLeaderTrustsTheStoredConditionDespiteClockSkew() {
         tracker = new HeartbeatTracker(TIMEOUT, true, Instant.EPOCH);
-        assertThat(read(0, -9000).isReady()).isTrue();
+        assertThat(readLease(0, -9000).isReady()).isTrue();
     }
 
     @Test
     void aDeletedLeaseMeansNoAgent() {
-        read(0, 0);
-        tracker.read(Optional.empty(), Instant.EPOCH);
+        readLease(0, 0);
+        tracker.recordLease(Optional.empty(), Instant.EPOCH);
         assertThat(tracker.health().reason()).isEqualTo(AgentHealth.Reason.NoAgent);
     }
 
-    private AgentHealth read(int second, int renewed) {
-        tracker.read(Optional.of(Instant.ofEpochSecond(renewed)), Instant.ofEpochSecond(second));
+    private AgentHealth readLease(int second, int renewedSecond) {
+        tracker.recordLease(Optional.of(Instant.ofEpochSecond(renewedSecond)), Instant.ofEpochSecond(second));
         return tracker.health();
     }
 }

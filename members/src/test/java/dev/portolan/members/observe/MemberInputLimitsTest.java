@@ -11,7 +11,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
@@ -47,7 +47,7 @@ class MemberInputLimitsTest {
     /**
  * A large controller-owned object, which has inherited the federation label from its template.
  */
-    private static final Document FAT =
+    private static final Document LARGE_OBJECT =
             Document.parse(
                     """
                     {"metadata": {"namespace": "shop", "name": "web-5d8c7b9f6d-x2x7q", "uid": "9e3c2ca0-962a-4e1b-98a7-78910e7c5a28",
@@ -61,33 +61,33 @@ class MemberInputLimitsTest {
 
     @Test
     void thirtyThousandPodsOfAnySizeFitANamespaceAtTheDefaultHeap() {
-        var budget = new CacheBudget(240 << 20, new FleetCacheUsage());
-        Document cached = CachedFields.of(ResourceType.PODS, FAT, FEDERATION).orElseThrow();
+        var budget = new InformerCacheBudget(240 << 20, new FleetCacheUsage());
+        Document cached = CachedFields.reduce(ResourceType.PODS, LARGE_OBJECT, FEDERATION).orElseThrow();
 
         assertThat(
                         IntStream.range(0, 30_000)
                                 .mapToObj(i ->
-                                        budget.replace(
+                                        budget.tryReplace(
                                                 key(ResourceType.PODS, "shop", i), null, cached))
                                 .distinct())
-                .containsExactly(CacheBudget.Verdict.COUNTED);
+                .containsExactly(InformerCacheBudget.Admission.ACCEPTED);
     }
 
     @Test
-    void onlyTheFederationsOwnCopiesStayWhole() {
-        Document copy = FAT.edit(root -> root.withObject("/metadata").remove("ownerReferences"));
+    void cachesOnlyPropagatedObjectsInFull() {
+        Document copy = LARGE_OBJECT.edit(root -> root.withObject("/metadata").remove("ownerReferences"));
 
         for (ResourceType type :
                 List.of(ResourceType.REPLICA_SETS, ResourceType.JOBS, ResourceType.VOLUME_CLAIMS)) {
-            assertThat(CachedFields.of(type, FAT, FEDERATION).orElseThrow().weight())
+            assertThat(CachedFields.reduce(type, LARGE_OBJECT, FEDERATION).orElseThrow().weight())
                     .isLessThan(1_000);
-            assertThat(CachedFields.of(type, copy, FEDERATION)).containsSame(copy);
+            assertThat(CachedFields.reduce(type, copy, FEDERATION)).containsSame(copy);
         }
     }
 
     @Test
     void oneNamespaceCannotFillAMembersCache() {
-        var budget = new CacheBudget(50_000, new FleetCacheUsage());
+        var budget = new InformerCacheBudget(50_000, new FleetCacheUsage());
         var store =
                 new InformerStore(
                         ResourceType.PODS,
@@ -101,25 +101,25 @@ class MemberInputLimitsTest {
         store.put("shop/0", pod);
 
         assertThat(store.objects()).containsKey(key(ResourceType.PODS, "shop", 0));
-        assertThat(budget.truncated()).containsExactly(Namespace.of("noisy"));
+        assertThat(budget.truncatedNamespaces()).containsExactly(Namespace.of("noisy"));
         assertThat(
-                        budget.replace(
+                        budget.tryReplace(
                                 key(ResourceType.DEPLOYMENTS, "noisy", 0), null, Document.empty()))
-                .isEqualTo(CacheBudget.Verdict.COUNTED);
-        assertThat(budget.hasRoomAgain()).isFalse();
+                .isEqualTo(InformerCacheBudget.Admission.ACCEPTED);
+        assertThat(budget.shouldRelist()).isFalse();
 
         store.keySet().toList().forEach(store::remove);
-        assertThat(budget.hasRoomAgain()).isTrue();
+        assertThat(budget.shouldRelist()).isTrue();
     }
 
     @Test
-    void aNamespaceHasOneShareForAllMembers() {
+    void namespaceBudgetIsSharedAcrossMembers() {
         long maxBytes = 500_000;
-        var fleet = new FleetCacheUsage();
+        var fleetUsage = new FleetCacheUsage();
         var noisy = Namespace.of("noisy");
         var pod = new GenericKubernetesResource();
-        List<CacheBudget> budgets =
-                Stream.generate(() -> new CacheBudget(maxBytes, fleet)).limit(20).toList();
+        List<InformerCacheBudget> budgets =
+                Stream.generate(() -> new InformerCacheBudget(maxBytes, fleetUsage)).limit(20).toList();
         List<InformerStore> members =
                 budgets.stream()
                         .map(budget ->
@@ -136,14 +136,14 @@ class MemberInputLimitsTest {
             member.put("shop/0", pod);
         }
 
-        assertThat(fleet.of(noisy).bytes()).isBetween(maxBytes / 2, maxBytes * 2 / 3);
-        assertThat(fleet.of(Namespace.of("shop")).members()).isEqualTo(20);
-        assertThat(budgets).noneMatch(CacheBudget::hasRoomAgain);
+        assertThat(fleetUsage.of(noisy).bytes()).isBetween(maxBytes / 2, maxBytes * 2 / 3);
+        assertThat(fleetUsage.of(Namespace.of("shop")).members()).isEqualTo(20);
+        assertThat(budgets).noneMatch(InformerCacheBudget::shouldRelist);
 
         members.getFirst().close();
-        assertThat(budgets).allMatch(CacheBudget::hasRoomAgain);
+        assertThat(budgets).allMatch(InformerCacheBudget::shouldRelist);
         members.forEach(InformerStore::close);
-        assertThat(fleet.of(noisy)).isEqualTo(FleetCacheUsage.Usage.NONE);
+        assertThat(fleetUsage.of(noisy)).isEqualTo(FleetCacheUsage.Usage.NONE);
     }
 
     @Test
@@ -170,9 +170,9 @@ class MemberInputLimitsTest {
         server.start();
         var credentials =
                 new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
-        var budget = new CacheBudget(50_000, new FleetCacheUsage());
+        var budget = new InformerCacheBudget(50_000, new FleetCacheUsage());
         Duration timeout = Duration.ofSeconds(30);
-        try (var clients = new MemberClients(timeout);
+        try (var clients = new MemberClientFactory(timeout);
                 var member =
                         new MemberConnection(
                                 new ClusterName("fra"),
@@ -192,17 +192,17 @@ class MemberInputLimitsTest {
 
             await().atMost(timeout).until(watch::hasOverflowed);
             assertThat(watch.objects()).hasSizeBetween(1, 100);
-            assertThat(watch.refusal())
+            assertThat(watch.listFailure())
                     .map(ProbeFailure::reason)
                     .contains(ProbeFailure.Reason.TooLarge);
             watch.stop();
             assertThat(
-                            budget.replace(
+                            budget.tryReplace(
                                     AgentObjects.PEERS,
                                     null,
                                     Document.empty()
                                             .edit(root -> root.put("a", "x".repeat(10_000)))))
-                    .isEqualTo(CacheBudget.Verdict.COUNTED);
+                    .isEqualTo(InformerCacheBudget.Admission.ACCEPTED);
         } finally {
             server.stop(0);
         }
@@ -247,7 +247,7 @@ class MemberInputLimitsTest {
                 new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
         var resume = new CompletableFuture<Boolean>();
         Duration timeout = Duration.ofSeconds(60);
-        try (var clients = new MemberClients(timeout);
+        try (var clients = new MemberClientFactory(timeout);
                 var member =
                         new MemberConnection(
                                 new ClusterName("fra"),
@@ -259,8 +259,8 @@ class MemberInputLimitsTest {
                     new ResourceWatch(
                             member,
                             new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
-                            ResourceWatch.Scope.NAMES,
-                            new CacheBudget(1 << 24, new FleetCacheUsage()),
+                            ResourceWatch.Scope.NAMES_ONLY,
+                            new InformerCacheBudget(1 << 24, new FleetCacheUsage()),
                             () -> {
                                 // The end of the first list is announced on an event loop.
                                 if (Thread.currentThread().isVirtual()) {
@@ -298,7 +298,7 @@ class MemberInputLimitsTest {
 
         AgentReportReader.Result result = AgentReportReader.read(report);
 
-        assertThat(result.report()).isEqualTo(AgentReport.NOTHING);
+        assertThat(result.report()).isEqualTo(AgentReport.EMPTY);
         assertThat(result.problem()).contains("at most 262144");
     }
 

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
@@ -34,7 +34,7 @@ import java.util.function.Function;
 class MemberProberIT {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int NO_ANSWER = 0;
+    private static final int NO_RESPONSE = 0;
 
     private record Reply(int code, String body) {}
 
@@ -52,15 +52,15 @@ class MemberProberIT {
                     404 | default backend                       | InvalidResponse    | backend
                     0   | nothing                               | Unreachable        | fra
                     """)
-    void quotesTheMemberAndSaysWhatToDo(int code, String body, String reason, String words)
+    void failureMessageHasServerErrorAndRemedy(int code, String body, String reason, String expectedText)
             throws Exception {
-        assertThat(probe(_ -> new Reply(code, body), reason).message())
-                .contains(words)
+        assertThat(probeUntil(_ -> new Reply(code, body), reason).message())
+                .contains(expectedText)
                 .containsPattern("; (check|run|grant|lower) ");
     }
 
     @Test
-    void aFailingListOfAutoscalersIsNotTakenForAnEmptyOne() throws Exception {
+    void failedAutoscalerListIsNotTreatedAsEmpty() throws Exception {
         String groups = "{'groups': [{'versions': [{'groupVersion': 'autoscaling/v2'}]}]}";
         String resources =
                 """
@@ -77,15 +77,15 @@ class MemberProberIT {
                         "/apis/autoscaling/v2/horizontalpodautoscalers",
                         new Reply(500, failure));
         assertThat(
-                        probe(path -> replies.getOrDefault(path, emptyCluster(path)), "ApiFailing")
+                        probeUntil(path -> replies.getOrDefault(path, emptyCluster(path)), "ApiFailing")
                                 .message())
                 .contains("list horizontalpodautoscalers.autoscaling: busy");
     }
 
     @Test
-    void aBrokenAggregatedApiDoesNotMatter() throws Exception {
+    void brokenAggregatedApiDoesNotAffectReadiness() throws Exception {
         MemberView.Health health =
-                probe(
+                probeUntil(
                         path ->
                                 switch (path) {
                                     case "/apis" ->
@@ -102,9 +102,9 @@ class MemberProberIT {
     }
 
     @Test
-    void aMissingRightToListIsReported() throws Exception {
+    void reportsMissingListPermission() throws Exception {
         MemberView.Health health =
-                probe(
+                probeUntil(
                         path ->
                                 switch (path) {
                                     case "/api/v1" ->
@@ -129,25 +129,25 @@ class MemberProberIT {
                 : new Reply(200, "{}");
     }
 
-    private static MemberView.Health probe(Function<String, Reply> replies, String reason)
+    private static MemberView.Health probeUntil(Function<String, Reply> replies, String reason)
             throws IOException {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
                 "/", exchange -> send(exchange, replies.apply(exchange.getRequestURI().getPath())));
         server.start();
-        var board = new FleetBoard();
+        var statusCache = new MemberStatusCache();
         var credentials =
                 new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
         InstantSource clock = InstantSource.system();
-        try (var clients = new MemberClients(TIMEOUT);
+        try (var clients = new MemberClientFactory(TIMEOUT);
                 var connection =
                         new MemberConnection(FRA, clients.open(endpoint, credentials), TIMEOUT);
                 var observer =
                         new MemberObserver(
                                 connection,
-                                board,
+                                statusCache,
                                 new FederationUid("f"),
                                 MembersOptions.DEMO,
                                 clock,
@@ -155,7 +155,7 @@ class MemberProberIT {
                 var prober =
                         new MemberProber(
                                 connection,
-                                board,
+                                statusCache,
                                 observer,
                                 (member, _) -> member,
                                 MembersOptions.DEMO,
@@ -171,7 +171,7 @@ class MemberProberIT {
             try {
                 return await().atMost(Duration.ofSeconds(30))
                         .until(
-                                () -> board.view(FRA).health(),
+                                () -> statusCache.view(FRA).health(),
                                 health -> health.reason().equals(reason));
             } finally {
                 loop.cancel(true);
@@ -182,7 +182,7 @@ class MemberProberIT {
     }
 
     private static void send(HttpExchange exchange, Reply reply) throws IOException {
-        if (reply.code() != NO_ANSWER) {
+        if (reply.code() != NO_RESPONSE) {
             byte[] body = reply.body().replace('\'', '"').getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(reply.code(), body.length);
             exchange.getResponseBody().write(body);

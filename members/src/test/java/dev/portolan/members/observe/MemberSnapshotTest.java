@@ -1,7 +1,7 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.FEDERATION;
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,12 +30,12 @@ class MemberSnapshotTest {
                     a slice the member derived    | endpointslices | false | {'labels':{'portolan.dev/federation':'the-federation'}}
                     a slice that we derived       | endpointslices | true  | {'labels':{'portolan.dev/federation':'the-federation','portolan.dev/derived':'import'}}
                     """)
-    void countsAsCarried(String what, String plural, boolean carried, String metadata) {
+    void identifiesManagedObjects(String description, String plural, boolean managed, String metadata) {
         ResourceType type =
                 plural.equals("services") ? ResourceType.SERVICES : ResourceType.ENDPOINT_SLICES;
         ResourceKey key = new ResourceKey(type, Namespace.of("shop"), "x");
         Document object = json("{'metadata': " + metadata + "}");
         var snapshot = new MemberSnapshot(Map.of(type, Map.of(key, object)), true);
-        assertThat(snapshot.carried(FEDERATION).containsKey(key)).as(what).isEqualTo(carried);
+        assertThat(snapshot.managedObjects(FEDERATION).containsKey(key)).as(description).isEqualTo(managed);
     }
 }

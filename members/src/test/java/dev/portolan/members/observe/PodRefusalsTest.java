@@ -1,6 +1,6 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,41 +21,41 @@ class PodRefusalsTest {
                                             + " 'lastTimestamp': '2026-01-01T00:00:05Z'}")));
 
     @Test
-    void aRefusedSurgePodIsShownButMovesNothing() {
+    void refusedSurgePodIsReportedButNotMovable() {
         Document deployment =
                 json(
                         "{'status': {'conditions': [{'type': 'ReplicaFailure', 'status': 'True',"
                                 + " 'reason': 'FailedCreate', 'message': 'quota'}]}}");
-        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, List.of()))
+        assertThat(refusals.find(ResourceType.DEPLOYMENTS, deployment, List.of()))
                 .contains(refused(0, true));
-        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, pod(1, "True")))
+        assertThat(refusals.find(ResourceType.DEPLOYMENTS, deployment, pod(1, "True")))
                 .contains(refused(1, false));
     }
 
     @Test
     void anEventCountsOnlyWhileTheStatefulSetIsBlockedByIt() {
-        Document set = workload("'spec': {'replicas': 2}");
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(1, "True")))
+        Document statefulSet = workload("'spec': {'replicas': 2}");
+        assertThat(refusals.find(ResourceType.STATEFUL_SETS, statefulSet, pod(1, "True")))
                 .contains(refused(1, true));
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(6, "True")))
+        assertThat(refusals.find(ResourceType.STATEFUL_SETS, statefulSet, pod(6, "True")))
                 .as("a later pod was accepted")
                 .isEmpty();
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(5, "False")))
+        assertThat(refusals.find(ResourceType.STATEFUL_SETS, statefulSet, pod(5, "False")))
                 .as("waits for its first pod")
                 .isEmpty();
     }
 
     @Test
     void aJobMovesOnlyBeforeItsFirstPod() {
-        assertThat(job("'spec': {}")).contains(refused(0, true));
-        assertThat(job("'spec': {'completions': 2}, 'status': {'succeeded': 1}"))
+        assertThat(refusalOfJob("'spec': {}")).contains(refused(0, true));
+        assertThat(refusalOfJob("'spec': {'completions': 2}, 'status': {'succeeded': 1}"))
                 .contains(refused(0, false));
-        assertThat(job("'status': {'conditions': [{'type': 'Failed', 'status': 'True'}]}"))
+        assertThat(refusalOfJob("'status': {'conditions': [{'type': 'Failed', 'status': 'True'}]}"))
                 .isEmpty();
     }
 
-    private Optional<WorkloadReport.Refused> job(String fields) {
-        return refusals.of(ResourceType.JOBS, workload(fields), List.of());
+    private Optional<WorkloadReport.Refused> refusalOfJob(String fields) {
+        return refusals.find(ResourceType.JOBS, workload(fields), List.of());
     }
 
     private static WorkloadReport.Refused refused(int accepted, boolean movable) {

@@ -1,6 +1,6 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,21 +18,21 @@ class ReadinessProbationTest {
 
     @Test
     void countsOnlyPodsThatBecameReadyAfterTheOutage() {
-        probation.outage(Optional.of(List.of(pod("a", "old"), pod("b", "old"))));
-        probation.outage(Optional.empty());
-        assertThat(limit(0, pod("a", "old"), pod("b", "new"), pod("c", "new"))).isEqualTo(2);
+        probation.recordOutage(Optional.of(List.of(pod("a", "old"), pod("b", "old"))));
+        probation.recordOutage(Optional.empty());
+        assertThat(readyLimitAt(0, pod("a", "old"), pod("b", "new"), pod("c", "new"))).isEqualTo(2);
     }
 
     @Test
     void aNewLeaderDistrustsThePodsItFindsUntilProbationEnds() {
-        probation.outage(Optional.empty());
-        assertThat(limit(1000, pod("a", "old"))).isZero();
-        assertThat(limit(1074, pod("a", "old"))).isZero();
-        assertThat(limit(1075, pod("a", "old"))).isPositive();
+        probation.recordOutage(Optional.empty());
+        assertThat(readyLimitAt(1000, pod("a", "old"))).isZero();
+        assertThat(readyLimitAt(1074, pod("a", "old"))).isZero();
+        assertThat(readyLimitAt(1075, pod("a", "old"))).isPositive();
     }
 
-    private int limit(int second, Document... pods) {
-        probation.observed(List.of(pods), Instant.ofEpochSecond(second));
+    private int readyLimitAt(int second, Document... pods) {
+        probation.recordObservation(List.of(pods), Instant.ofEpochSecond(second));
         return probation.readyLimit(List.of(pods));
     }
 

@@ -1,11 +1,11 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.Test;
@@ -26,11 +26,11 @@ class ServiceEndpointsTest {
     }
 
     @Test
-    void anAddressInTwoSlicesIsReadyIfEitherSaysSo() {
+    void addressInTwoSlicesIsReadyIfReadyInEither() {
         List<Document> slices = List.of(slice("10.1.0.1", 80, true), slice("10.1.0.1", 80, false));
 
         assertThat(ServiceEndpoints.of(slices).endpoints())
-                .extracting(Endpoint::ready)
+                .extracting(ServiceEndpoint::ready)
                 .containsExactly(true);
         assertThat(ServiceEndpoints.of(slices.reversed())).isEqualTo(ServiceEndpoints.of(slices));
     }

@@ -1,19 +1,19 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.FEDERATION;
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.ExportTerms;
-import dev.portolan.members.Marks;
+import dev.portolan.members.ExportSettings;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
@@ -34,31 +34,31 @@ class ServiceReportsTest {
     private static final ServiceRef WEB = new ServiceRef(Namespace.of("shop"), "web");
 
     private final Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
-    private final Map<ServiceRef, ExportTerms> exports = new HashMap<>();
+    private final Map<ServiceRef, ExportSettings> exports = new HashMap<>();
 
     @Test
-    void reportsWhatIsExportedOrCarriedAndNothingElse() {
-        service("web", "'clusterIP': '10.0.0.1'", "");
+    void reportsOnlyExportedOrPropagatedServices() {
+        putService("web", "'clusterIP': '10.0.0.1'", "");
         assertThat(reports()).isEmpty();
-        exports.put(WEB, ExportTerms.NONE);
+        exports.put(WEB, ExportSettings.NONE);
         assertThat(reports()).containsOnlyKeys(WEB);
         exports.clear();
-        service("web", "'clusterIP': '10.0.0.1'", "'portolan.dev/federation': 'the-federation'");
+        putService("web", "'clusterIP': '10.0.0.1'", "'portolan.dev/federation': 'the-federation'");
         assertThat(reports()).containsOnlyKeys(WEB);
         assertThat(reports().get(WEB).spec().labels()).isEmpty();
     }
 
     @Test
-    void addsUpTheSlicesOfAService() {
-        exports.put(WEB, new ExportTerms("gateways", "lon", ExportedMetadata.NONE));
-        service("web", "'clusterIP': '10.0.0.1', 'ports': [{'port': 80}]", "");
-        slice("web-2", "{'addresses': ['10.1.0.2'], 'conditions': {'ready': false}}");
-        slice("web-1", "{'addresses': ['10.1.0.1'], 'hostname': 'web-0'}");
+    void mergesEndpointSlicesOfService() {
+        exports.put(WEB, new ExportSettings("gateways", "lon", ExportedMetadata.NONE));
+        putService("web", "'clusterIP': '10.0.0.1', 'ports': [{'port': 80}]", "");
+        putSlice("web-2", "{'addresses': ['10.1.0.2'], 'conditions': {'ready': false}}");
+        putSlice("web-1", "{'addresses': ['10.1.0.1'], 'hostname': 'web-0'}");
         MemberService.Spec web = reports().get(WEB).spec();
         assertThat(web.endpoints())
                 .containsExactly(
-                        new Endpoint("10.1.0.1", Optional.of("web-0"), true),
-                        new Endpoint("10.1.0.2", Optional.empty(), false));
+                        new ServiceEndpoint("10.1.0.1", Optional.of("web-0"), true),
+                        new ServiceEndpoint("10.1.0.2", Optional.empty(), false));
         assertThat(web.answer()).isEqualTo("gateways");
         assertThat(web.drained()).isFalse();
         assertThat(web.clusterIps()).containsExactly("10.0.0.1");
@@ -66,8 +66,8 @@ class ServiceReportsTest {
     }
 
     @Test
-    void aMemberExportsByItself() {
-        service(
+    void readsServiceExportCreatedInMember() {
+        putService(
                 "web",
                 "'clusterIP': '10.0.0.1', 'sessionAffinity': 'ClientIP',"
                         + " 'sessionAffinityConfig': {'clientIP': {'timeoutSeconds': 60}}",
@@ -93,10 +93,10 @@ class ServiceReportsTest {
     @ParameterizedTest
     @CsvSource({"'fra, lon', '', true", "lon, '', false", "'', true, true", "'', fra, true"})
     void aServiceIsDrainedByTheFederationOrByTheMember(
-            String byTheFederation, String byTheMember, boolean drained) {
-        exports.put(WEB, ExportTerms.of(annotated("portolan.dev/drained", byTheFederation)));
-        service("web", "'clusterIP': '10.0.0.1'", "");
-        put(ResourceType.SERVICE_EXPORTS, annotated("portolan.dev/drained", byTheMember));
+            String federationAnnotation, String memberAnnotation, boolean drained) {
+        exports.put(WEB, ExportSettings.of(annotated("portolan.dev/drained", federationAnnotation)));
+        putService("web", "'clusterIP': '10.0.0.1'", "");
+        put(ResourceType.SERVICE_EXPORTS, annotated("portolan.dev/drained", memberAnnotation));
         assertThat(reports().get(WEB).spec().drained()).isEqualTo(drained);
     }
 
@@ -107,9 +107,9 @@ class ServiceReportsTest {
     }
 
     @Test
-    void knowsWhereTheEndpointsListen() {
-        exports.put(WEB, ExportTerms.NONE);
-        service("web", "'clusterIP': '10.0.0.1', 'ports': [{'name': 'http', 'port': 80}]", "");
+    void reportsTargetPorts() {
+        exports.put(WEB, ExportSettings.NONE);
+        putService("web", "'clusterIP': '10.0.0.1', 'ports': [{'name': 'http', 'port': 80}]", "");
         put(
                 ResourceType.ENDPOINT_SLICES,
                 json(
@@ -124,15 +124,15 @@ class ServiceReportsTest {
     }
 
     @Test
-    void anExternalNameHasNothingToExport() {
-        exports.put(WEB, ExportTerms.NONE);
-        service("web", "'type': 'ExternalName', 'externalName': 'example.org'", "");
+    void externalNameServiceHasNoAddresses() {
+        exports.put(WEB, ExportSettings.NONE);
+        putService("web", "'type': 'ExternalName', 'externalName': 'example.org'", "");
         assertThat(reports().get(WEB).spec().hasAddresses()).isFalse();
     }
 
     @Test
-    void aLoadBalancerComesBeforeTheMembersGateway() {
-        exports.put(WEB, ExportTerms.NONE);
+    void prefersLoadBalancerToMemberGateway() {
+        exports.put(WEB, ExportSettings.NONE);
         put(
                 ResourceType.SERVICES,
                 json(
@@ -144,16 +144,16 @@ class ServiceReportsTest {
     }
 
     @Test
-    void aHeadlessServiceHasNoAddressOfItsOwn() {
-        exports.put(WEB, ExportTerms.NONE);
-        service("web", "'clusterIP': 'None', 'clusterIPs': ['None']", "");
+    void headlessServiceHasNoClusterIp() {
+        exports.put(WEB, ExportSettings.NONE);
+        putService("web", "'clusterIP': 'None', 'clusterIPs': ['None']", "");
         assertThat(reports().get(WEB).spec().headless()).isTrue();
         assertThat(reports().get(WEB).spec().clusterIps()).isEmpty();
     }
 
     @Test
     void aMemberThatOnlyImportsReportsTheImportsAddress() {
-        service(
+        putService(
                 "portolan-import-web",
                 "'clusterIP': '10.0.0.9'",
                 "'portolan.dev/federation': 'the-federation', 'portolan.dev/derived': 'import',"
@@ -169,12 +169,12 @@ class ServiceReportsTest {
         put(
                 ResourceType.SERVICES,
                 json("{'metadata': {'namespace': 'kube-system', 'name': 'dns'}, 'spec': {}}"));
-        exports.put(new ServiceRef(Namespace.of("kube-system"), "dns"), ExportTerms.NONE);
+        exports.put(new ServiceRef(Namespace.of("kube-system"), "dns"), ExportSettings.NONE);
         assertThat(reports()).isEmpty();
     }
 
     @Test
-    void aHugeExportMakesASmallReport() {
+    void boundsReportOfOversizedExport() {
         Document export =
                 Document.empty()
                         .edit(root -> {
@@ -186,17 +186,17 @@ class ServiceReportsTest {
                                     .put("small", "x")
                                     .put("large", "x".repeat(5_000));
                             root.withObject("/metadata/annotations")
-                                    .put(Marks.ANSWER, "x".repeat(100_000))
-                                    .put(Marks.DRAINED, "a,".repeat(60_000) + " fra");
+                                    .put(ManagedMetadata.ANSWER, "x".repeat(100_000))
+                                    .put(ManagedMetadata.DRAINED, "a,".repeat(60_000) + " fra");
                         });
-        exports.put(WEB, ExportTerms.of(export));
-        service("web", "'ports': " + Collections.nCopies(1_000, "{'port': 80}"), "");
+        exports.put(WEB, ExportSettings.of(export));
+        putService("web", "'ports': " + Collections.nCopies(1_000, "{'port': 80}"), "");
 
         MemberService.Spec web = reports().get(WEB).spec();
 
         assertThat(web.exportedMetadata())
                 .isEqualTo(new ExportedMetadata(Map.of(), Map.of("small", "x")));
-        assertThat(ExportedMetadata.leftOut(export))
+        assertThat(ExportedMetadata.rejectedEntries(export))
                 .containsExactly("exportedLabels with more than 64 entries", "annotation large");
         assertThat(web.answer()).hasSize(63);
         assertThat(web.ports()).hasSize(256);
@@ -212,7 +212,7 @@ class ServiceReportsTest {
                 FEDERATION);
     }
 
-    private void service(String name, String spec, String labels) {
+    private void putService(String name, String spec, String labels) {
         put(
                 ResourceType.SERVICES,
                 json(
@@ -220,7 +220,7 @@ class ServiceReportsTest {
                                 .formatted(name, labels, spec)));
     }
 
-    private void slice(String name, String endpoint) {
+    private void putSlice(String name, String endpoint) {
         put(
                 ResourceType.ENDPOINT_SLICES,
                 json(

@@ -1,6 +1,6 @@
 package dev.portolan.members.observe;
 
-import static dev.portolan.members.Objects.json;
+import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,11 +15,11 @@ import java.util.Optional;
 class WorkloadReportTest {
     @Test
     void pendingPodsOfAJobAreNotReady() {
-        assertThat(ready("{'status': {'active': 4, 'ready': 0}}")).isZero();
-        assertThat(ready("{'status': {'active': 3, 'ready': 2, 'succeeded': 1}}")).isEqualTo(3);
+        assertThat(readyPods("{'status': {'active': 4, 'ready': 0}}")).isZero();
+        assertThat(readyPods("{'status': {'active': 3, 'ready': 2, 'succeeded': 1}}")).isEqualTo(3);
     }
 
-    private static int ready(String job) {
+    private static int readyPods(String job) {
         ResourceKey key = ResourceKey.of(ResourceType.JOBS, "sum");
         return WorkloadReport.of(key, json(job), ResourceVector.ZERO, 0, Optional.empty()).ready();
     }

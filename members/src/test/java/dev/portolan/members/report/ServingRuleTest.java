@@ -1,15 +1,15 @@
 package dev.portolan.members.report;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.observe.AgentHealth;
-import dev.portolan.members.observe.Contact;
+import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.observe.Views;
+import dev.portolan.members.observe.TestMemberViews;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
@@ -40,85 +40,85 @@ class ServingRuleTest {
     void threeReadyMembers() {
         for (ClusterName name : List.of(FRA, LON, TYO)) {
             stored.put(name, aCluster(name.value()).document());
-            report(Views.ready(name));
+            report(TestMemberViews.ready(name));
         }
     }
 
     @Test
-    void aMemberServesUntilItsPeersLoseIt() {
-        report(witness(List.of()));
-        probe(FRA, false, Contact.NONE);
+    void memberIsServingWhilePeersReachIt() {
+        report(peerReporting(List.of()));
+        probe(FRA, false, ProbeLiveness.NONE);
         assertThat(fra().isServing()).isTrue();
         assertThat(fra().lostSince()).isEmpty();
-        report(witness(List.of(FRA)));
+        report(peerReporting(List.of(FRA)));
         assertThat(fra().isServing()).isFalse();
         assertThat(fra().lostSince()).contains(now);
     }
 
     @Test
-    void theReportOfAStoppedAgentIsNoEvidence() {
-        report(Views.withAgent(witness(List.of()), AgentHealth.Reason.HeartbeatLost));
-        probe(FRA, false, Contact.NONE);
-        assertThat(reason()).isEqualTo("MemberLost");
+    void ignoresReportOfStoppedAgent() {
+        report(TestMemberViews.withAgent(peerReporting(List.of()), AgentHealth.Reason.HeartbeatLost));
+        probe(FRA, false, ProbeLiveness.NONE);
+        assertThat(servingReason()).isEqualTo("MemberLost");
     }
 
     @Test
     void aNewLeaderUsesTheStoredReports() {
-        report(witness(List.of()));
+        report(peerReporting(List.of()));
         views.clear();
-        probe(FRA, false, Contact.NONE);
-        assertThat(reason()).isEqualTo("ReachedByPeers");
+        probe(FRA, false, ProbeLiveness.NONE);
+        assertThat(servingReason()).isEqualTo("ReachedByPeers");
     }
 
     @ParameterizedTest
     @CsvSource({"REFUSING, ApiServerAlive", "NOT_PROBED, NotProbed"})
-    void badCredentialsMoveNothing(Contact contact, String reason) {
-        report(witness(List.of(FRA)));
-        probe(FRA, false, contact);
-        assertThat(reason()).isEqualTo(reason);
+    void invalidCredentialsDoNotStartFailover(ProbeLiveness liveness, String reason) {
+        report(peerReporting(List.of(FRA)));
+        probe(FRA, false, liveness);
+        assertThat(servingReason()).isEqualTo(reason);
         assertThat(fra().lostSince()).isEmpty();
     }
 
     @Test
     void aFlappingMemberDoesNotRestartTheTolerations() {
-        probe(FRA, false, Contact.NONE);
+        probe(FRA, false, ProbeLiveness.NONE);
         Instant lost = now;
-        for (Contact contact : Contact.values()) {
-            probe(FRA, false, contact);
+        for (ProbeLiveness liveness : ProbeLiveness.values()) {
+            probe(FRA, false, liveness);
             assertThat(fra().lostSince()).contains(lost);
         }
     }
 
     @Test
-    void nothingMovesWhileMostMembersLookLost() {
-        probe(LON, true, Contact.NONE);
-        probe(FRA, false, Contact.NONE);
-        assertThat(reason()).as("before the second timeout").isEqualTo("MostMembersLost");
-        probe(LON, false, Contact.NONE);
+    void suspendsFailoverWhileMostMembersAppearLost() {
+        probe(LON, true, ProbeLiveness.NONE);
+        probe(FRA, false, ProbeLiveness.NONE);
+        assertThat(servingReason()).as("before the second timeout").isEqualTo("MostMembersLost");
+        probe(LON, false, ProbeLiveness.NONE);
         now = now.plusSeconds(3600);
-        probe(LON, false, Contact.ANSWERING);
+        probe(LON, false, ProbeLiveness.ANSWERING);
         assertThat(fra().lostSince()).isEmpty();
-        probe(LON, true, Contact.ANSWERING);
+        probe(LON, true, ProbeLiveness.ANSWERING);
         assertThat(fra().lostSince()).contains(now);
     }
 
     @Test
     void anOldLossDoesNotSuspendFailover() {
-        probe(LON, false, Contact.NONE);
+        probe(LON, false, ProbeLiveness.NONE);
         now = now.plusSeconds(3600);
-        probe(FRA, false, Contact.NONE);
-        assertThat(reason()).isEqualTo("MemberLost");
+        probe(FRA, false, ProbeLiveness.NONE);
+        assertThat(servingReason()).isEqualTo("MemberLost");
     }
 
-    private static MemberView witness(List<ClusterName> unreachable) {
-        return Views.reporting(
-                Views.ready(LON),
+    private static MemberView peerReporting(List<ClusterName> unreachable) {
+        return TestMemberViews.withAgentReport(
+                TestMemberViews.ready(LON),
                 new AgentReport(
                         List.of(new LatencySample(FRA, 9, 9, 9, Instant.EPOCH)), unreachable));
     }
 
-    private void probe(ClusterName name, boolean ready, Contact contact) {
-        report(Views.probed(Views.ready(name), ready, contact));
+    private void probe(ClusterName name, boolean ready, ProbeLiveness liveness) {
+        report(TestMemberViews.probed(TestMemberViews.ready(name), ready, liveness));
     }
 
     private void report(MemberView changed) {
@@ -134,7 +134,7 @@ class ServingRuleTest {
                 stored.computeIfPresent(
                         name,
                         (_, before) ->
-                                ClusterStatus.next(before, view, rule, Set.of(), now)
+                                MemberClusterStatusBuilder.next(before, view, rule, Set.of(), now)
                                         .orElse(before)));
     }
 
@@ -142,7 +142,7 @@ class ServingRuleTest {
         return MemberCluster.read(Optional.ofNullable(stored.get(FRA)).orElseThrow());
     }
 
-    private String reason() {
+    private String servingReason() {
         return fra().condition(MemberCluster.SERVING).orElseThrow().reason();
     }
 }

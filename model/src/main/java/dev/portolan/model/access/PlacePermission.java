@@ -25,8 +25,8 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
     /**
  * The permission to use the members' system namespaces. Only a ClusterRoleBinding can grant it.
  */
-    public static final Attempt.OnResource IN_SYSTEM_NAMESPACES =
-            new Attempt.OnResource(
+    public static final AccessRequest.Resource IN_SYSTEM_NAMESPACES =
+            new AccessRequest.Resource(
                     VERB, ResourceType.PORTOLAN_GROUP, "memberclusters/system", Namespace.NONE, "");
 
     public PlacePermission {
@@ -35,14 +35,14 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
 
     /** Returns the clusters on which a user may place the objects of a namespace. */
     public static PlacePermission of(RuleResolver rules, UserInfo author, Namespace namespace) {
-        Attempt.OnResource attempt =
+        AccessRequest.Resource request =
                 namespace.isSystem()
                         ? IN_SYSTEM_NAMESPACES
-                        : Attempt.OnResource.of(VERB, ResourceType.MEMBER_CLUSTERS, namespace);
-        List<Rule> granting =
-                rules.grants(author, attempt.namespace())
+                        : AccessRequest.Resource.of(VERB, ResourceType.MEMBER_CLUSTERS, namespace);
+        List<RbacRule> granting =
+                rules.grants(author, request.namespace())
                         .map(RuleResolver.Grant::rule)
-                        .filter(rule -> rule.allowsSomeName(attempt))
+                        .filter(rule -> rule.allowsSomeName(request))
                         .toList();
         if (granting.stream().anyMatch(rule -> rule.resourceNames().isEmpty())) {
             return EVERYWHERE;
@@ -53,7 +53,7 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
                         .flatMap(rule -> rule.resourceNames().stream())
                         .collect(Collectors.toSet()),
                 "its author \"%s\" lacks the verb \"%s\" on %s; ask an administrator to grant it"
-                        .formatted(author.user(), VERB, attempt.resource()));
+                        .formatted(author.user(), VERB, request.resource()));
     }
 
     public boolean allows(ClusterName cluster) {
@@ -66,12 +66,12 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
     }
 
     /** Returns true if a rule lets its holder use at least one cluster. */
-    public static boolean isGrantedBy(Rule rule) {
+    public static boolean isGrantedBy(RbacRule rule) {
         return rule.allowsSomeName(
-                Attempt.OnResource.of(VERB, ResourceType.MEMBER_CLUSTERS, Namespace.NONE));
+                AccessRequest.Resource.of(VERB, ResourceType.MEMBER_CLUSTERS, Namespace.NONE));
     }
 
-    public boolean isNowhere() {
+    public boolean allowsNoCluster() {
         return !everywhere && clusters.isEmpty();
     }
 }

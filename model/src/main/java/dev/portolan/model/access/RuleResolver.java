@@ -45,15 +45,15 @@ public final class RuleResolver {
 
     /**
  * A rule that a user holds.
- * @param by a description of the binding that grants it
+ * @param source a description of the binding that grants it
  */
-    public record Grant(Rule rule, String by) {}
+    public record Grant(RbacRule rule, String source) {}
 
     /** Returns the rules in a namespace, or at the cluster scope for {@link Namespace#NONE}. */
     public Stream<Grant> grants(UserInfo user, Namespace namespace) {
         if (user.inAdministratorsGroup()) {
             return Stream.of(
-                    new Grant(Rule.EVERYTHING, "the group \"" + UserInfo.ADMINISTRATORS + "\""));
+                    new Grant(RbacRule.EVERYTHING, "the group \"" + UserInfo.ADMINISTRATORS + "\""));
         }
         List<Document> bindings =
                 new ArrayList<>(lister.apply(ResourceType.CLUSTER_ROLE_BINDINGS, Namespace.NONE));
@@ -72,8 +72,8 @@ public final class RuleResolver {
      * @return empty if the role does not exist
      * @throws DocumentException if a role is malformed
      */
-    public Optional<List<Rule>> rulesOf(ResourceKey role) {
-        return role(role).map(this::aggregated);
+    public Optional<List<RbacRule>> rulesOf(ResourceKey role) {
+        return role(role).map(this::aggregatedRules);
     }
 
     /**
@@ -81,24 +81,24 @@ public final class RuleResolver {
      *
      * @throws DocumentException if it is malformed
      */
-    public Optional<Role> role(ResourceKey key) {
-        return getter.apply(key).map(Role::read);
+    public Optional<RbacRole> role(ResourceKey key) {
+        return getter.apply(key).map(RbacRole::read);
     }
 
-    private List<Rule> aggregated(Role role) {
+    private List<RbacRule> aggregatedRules(RbacRole role) {
         if (role.aggregationRule().isEmpty()) {
             return role.rules();
         }
         List<Document> clusterRoles = lister.apply(ResourceType.CLUSTER_ROLES, Namespace.NONE);
-        List<Role> found = new ArrayList<>(List.of(role));
+        List<RbacRole> found = new ArrayList<>(List.of(role));
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < found.size(); i++) {
-            Optional<Role.Aggregation> aggregation = found.get(i).aggregationRule();
+            Optional<RbacRole.AggregationRule> aggregation = found.get(i).aggregationRule();
             for (Document other : clusterRoles) {
                 if (aggregation.isPresent()
                         && aggregation.get().selects(other.labels())
                         && seen.add(other.name())) {
-                    found.add(Role.read(other));
+                    found.add(RbacRole.read(other));
                 }
             }
         }
@@ -107,14 +107,14 @@ public final class RuleResolver {
 
     private Stream<Grant> grantedBy(Document object, UserInfo user, Set<ResourceKey> seenRoles) {
         try {
-            Binding binding = Binding.read(object);
+            RbacBinding binding = RbacBinding.read(object);
             Namespace namespace = object.namespace();
-            Optional<Binding.Subject> subject =
-                    binding.subjects().stream().filter(one -> one.is(user, namespace)).findFirst();
+            Optional<RbacBinding.Subject> subject =
+                    binding.subjects().stream().filter(candidate -> candidate.matches(user, namespace)).findFirst();
             if (subject.isEmpty() || !seenRoles.add(binding.roleRef().key(namespace))) {
                 return Stream.of();
             }
-            String by =
+            String source =
                     "%s \"%s\"%s of %s \"%s\" to %s"
                             .formatted(
                                     object.kind(),
@@ -124,7 +124,7 @@ public final class RuleResolver {
                                     binding.roleRef().name(),
                                     subject.get());
             return rulesOf(binding.roleRef().key(namespace)).orElse(List.of()).stream()
-                    .map(rule -> new Grant(rule, by));
+                    .map(rule -> new Grant(rule, source));
         } catch (DocumentException e) {
             onUnreadable.accept(object, e);
             return Stream.of();

@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
  * The name of a member cluster. It must be a DNS label (RFC 1123), because it appears in DNS names.
  */
 public record ClusterName(@JsonValue String value) implements Comparable<ClusterName> {
-    private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     @JsonCreator
     public ClusterName {
-        if (!LABEL.matcher(value).matches()) {
+        if (!DNS_LABEL.matcher(value).matches()) {
             throw new IllegalArgumentException(
                     "\"" + value + "\" is not a cluster name: use at most 63 lower-case letters, digits and '-', as in aws-frankfurt");
         }

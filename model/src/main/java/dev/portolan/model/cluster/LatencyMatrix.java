@@ -36,11 +36,11 @@ public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
         if (from.equals(to)) {
             return OptionalDouble.of(0);
         }
-        Double there = millis.getOrDefault(from, Map.of()).get(to);
-        if (there != null) {
-            return OptionalDouble.of(there);
+        Double forwardMillis = millis.getOrDefault(from, Map.of()).get(to);
+        if (forwardMillis != null) {
+            return OptionalDouble.of(forwardMillis);
         }
-        Double back = millis.getOrDefault(to, Map.of()).get(from);
-        return back == null ? OptionalDouble.empty() : OptionalDouble.of(back);
+        Double reverseMillis = millis.getOrDefault(to, Map.of()).get(from);
+        return reverseMillis == null ? OptionalDouble.empty() : OptionalDouble.of(reverseMillis);
     }
 }

@@ -77,8 +77,8 @@ public record MemberCluster(
             storageClasses = Json.mapOrEmpty(storageClasses);
             gateway = gateway == null ? Optional.empty() : gateway;
             networks = Json.listOrEmpty(networks);
-            costPerCoreHour = notNegative("costPerCoreHour", costPerCoreHour);
-            carbonIntensity = notNegative("carbonIntensity", carbonIntensity);
+            costPerCoreHour = requireNonNegative("costPerCoreHour", costPerCoreHour);
+            carbonIntensity = requireNonNegative("carbonIntensity", carbonIntensity);
             podNetwork = podNetwork == null ? "" : podNetwork;
             mode = mode == null ? ConnectionMode.Push : mode;
         }
@@ -110,7 +110,7 @@ public record MemberCluster(
                     ConnectionMode.Push);
         }
 
-        private static Optional<Double> notNegative(String name, Optional<Double> value) {
+        private static Optional<Double> requireNonNegative(String name, Optional<Double> value) {
             if (value == null) {
                 return Optional.empty();
             }
@@ -145,7 +145,7 @@ public record MemberCluster(
  * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
  * @param agent empty without an agent
  * @param nodePools the labels and taints of the nodes, ready or not
- * @param adoptable the replica counts of other federations' workloads, by {@link Adoption#id}; absent until the member has reported them, and if there are none and adoption is not allowed
+ * @param adoptable the replica counts of other federations' workloads, by {@link WorkloadAdoption#id}; absent until the member has reported them, and if there are none and adoption is not allowed
  * @param appliedTypes the resource types that may have been propagated to the member, beyond those that are always watched, each as {@code plural.group}
  * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen; see {@link #UNLISTED}
  */
@@ -156,7 +156,7 @@ public record MemberCluster(
             List<NodeShape> nodeShapes,
             ResourceVector allocatable,
             ResourceVector foreign,
-            List<StorageOffer> storage,
+            List<MemberStorageClass> storage,
             List<LatencySample> latency,
             Optional<Instant> heartbeat,
             List<ClusterName> unreachable,
@@ -212,7 +212,7 @@ public record MemberCluster(
                 List<NodeShape> nodeShapes,
                 ResourceVector allocatable,
                 ResourceVector foreign,
-                List<StorageOffer> storage,
+                List<MemberStorageClass> storage,
                 List<LatencySample> latency,
                 Optional<Instant> heartbeat) {
             this(
@@ -254,10 +254,10 @@ public record MemberCluster(
  * @throws dev.portolan.model.resource.DocumentException if a field is invalid
  */
     public static MemberCluster read(Document document) {
-        return document.as(MemberCluster.class, MemberCluster::of);
+        return document.decodeCached(MemberCluster.class, MemberCluster::decode);
     }
 
-    private static MemberCluster of(Document document) {
+    private static MemberCluster decode(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.UNKNOWN;
         return new MemberCluster(
@@ -275,7 +275,7 @@ public record MemberCluster(
  * Returns the status condition of this type, if there is one.
  */
     public Optional<Condition> condition(String type) {
-        return status.conditions().stream().filter(c -> c.type().equals(type)).findFirst();
+        return status.conditions().stream().filter(condition -> condition.type().equals(type)).findFirst();
     }
 
     /** Returns true if the agent's heartbeat is fresh. */
@@ -310,13 +310,13 @@ public record MemberCluster(
         Optional<Condition> serving = condition(SERVING);
         return isReady() || serving.isEmpty()
                 ? notReadySince()
-                : serving.filter(c -> c.status().equals("False"))
+                : serving.filter(condition -> condition.status().equals("False"))
                         .map(Condition::lastTransitionTime);
     }
 
     /** Returns true if the control cluster can observe and change the member. */
     public boolean isReady() {
-        return status.conditions().stream().anyMatch(c -> c.type().equals(READY) && c.isTrue());
+        return status.conditions().stream().anyMatch(condition -> condition.type().equals(READY) && condition.isTrue());
     }
 
     /**

@@ -28,9 +28,9 @@ public interface ControlCluster {
 
     /**
  * Transfers leadership, and returns once the new leader has taken over.
- * @param to the new leader; empty for the node with the most complete log
+ * @param target the new leader; empty for the node with the most complete log
  */
-    Outcome transfer(Optional<NodeName> to);
+    Outcome transferLeadership(Optional<NodeName> target);
 
     /**
  * One node's view of the membership.
@@ -44,7 +44,7 @@ public interface ControlCluster {
         /**
  * Returns true if the leader reported this view. A follower's view may be stale.
  */
-        public boolean isLeaders() {
+        public boolean isFromLeader() {
             return nodes.stream()
                     .anyMatch(node ->
                             node.role() == Role.LEADER && node.address().node().equals(seenBy));
@@ -74,10 +74,10 @@ public interface ControlCluster {
 
     /**
  * A node's replication progress, as the leader tracks it.
- * @param behind the number of log entries that the node is not known to have persisted
- * @param silent the time since the leader last received a message from the node
+ * @param lagEntries the number of log entries that the node is not known to have persisted
+ * @param sinceLastContact the time since the leader last received a message from the node
  */
-    record Progress(long behind, Duration silent) {}
+    record Progress(long lagEntries, Duration sinceLastContact) {}
 
     /**
  * The result of a membership change or a leadership transfer.
@@ -92,9 +92,9 @@ public interface ControlCluster {
 
     /**
  * The change was rejected and had no effect.
- * @param why an explanation for the operator, with the remedy
+ * @param message an explanation for the operator, with the remedy
  */
-    record Refused(Reason reason, String why) implements Outcome {
+    record Refused(Reason reason, String message) implements Outcome {
         /**
  * The machine-readable cause of a rejection.
  */

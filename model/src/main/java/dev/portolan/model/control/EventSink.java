@@ -16,5 +16,5 @@ public interface EventSink {
  * @param reason one word in CamelCase
  * @param message a human-readable sentence
  */
-    void record(StoredObject about, Severity severity, String reason, String message);
+    void record(StoredObject involvedObject, Severity severity, String reason, String message);
 }

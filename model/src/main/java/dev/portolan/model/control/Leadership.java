@@ -9,9 +9,9 @@ public interface Leadership {
     /**
  * Returns the current term if this node is the leader and has applied all entries of earlier terms; otherwise empty. The result may be stale at once, so outgoing writes must include the term, and their receivers must reject lower terms.
  */
-    Optional<Term> leading();
+    Optional<Term> leaderTerm();
 
-    /** Calls {@code listener} after each change of {@link #leading()}, one call at a time. */
+    /** Calls {@code listener} after each change of {@link #leaderTerm()}, one call at a time. */
     void onChange(Runnable listener);
 
     /**
@@ -20,7 +20,7 @@ public interface Leadership {
     static Leadership always(Term term) {
         return new Leadership() {
             @Override
-            public Optional<Term> leading() {
+            public Optional<Term> leaderTerm() {
                 return Optional.of(term);
             }
 

@@ -4,15 +4,15 @@ package dev.portolan.model.control;
  * A control node's name, with the address at which its Raft peers reach it.
  */
 public record NodeAddress(NodeName node, String host, int port) {
-    private static final int HIGHEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     public NodeAddress {
-        if (host.isBlank() || port < 1 || port > HIGHEST_PORT) {
+        if (host.isBlank() || port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "node "
                             + node
                             + " needs a host and a port from 1 to "
-                            + HIGHEST_PORT
+                            + MAX_PORT
                             + ", not \""
                             + host
                             + ":"
@@ -26,14 +26,14 @@ public record NodeAddress(NodeName node, String host, int port) {
  * @throws IllegalArgumentException if the text has another form
  */
     public static NodeAddress parse(String text) {
-        int sign = text.indexOf('=');
+        int equalsSign = text.indexOf('=');
         int colon = text.lastIndexOf(':');
-        if (sign < 0 || colon < sign || !text.substring(colon + 1).matches("\\d{1,5}")) {
+        if (equalsSign < 0 || colon < equalsSign || !text.substring(colon + 1).matches("\\d{1,5}")) {
             throw new IllegalArgumentException("\"" + text + "\" is not NAME=HOST:PORT");
         }
         return new NodeAddress(
-                new NodeName(text.substring(0, sign)),
-                text.substring(sign + 1, colon),
+                new NodeName(text.substring(0, equalsSign)),
+                text.substring(equalsSign + 1, colon),
                 Integer.parseInt(text.substring(colon + 1)));
     }
 

@@ -29,12 +29,12 @@ import javax.net.ssl.TrustManagerFactory;
  * with {@code where}.
  */
 public final class Pem {
-    private static final Base64.Encoder LINES =
+    private static final Base64.Encoder BASE64_ENCODER =
             Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
     private Pem() {}
 
-    public static String of(X509Certificate certificate) {
+    public static String encode(X509Certificate certificate) {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
@@ -45,21 +45,21 @@ public final class Pem {
     /**
  * Encodes a private key as PKCS#8.
  */
-    public static String of(PrivateKey key) {
+    public static String encode(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
 
     /**
  * Parses all certificates and skips other blocks. Fails if there is no certificate.
  */
-    public static List<X509Certificate> certificates(String where, String pem) {
-        List<X509Certificate> found = new ArrayList<>();
+    public static List<X509Certificate> parseCertificates(String sourceName, String pem) {
+        List<X509Certificate> certificates = new ArrayList<>();
         try (var reader = new PemReader(new StringReader(pem))) {
             for (var block = reader.readPemObject();
                     block != null;
                     block = reader.readPemObject()) {
                 if (block.getType().equals("CERTIFICATE")) {
-                    found.add(
+                    certificates.add(
                             (X509Certificate)
                                     CertificateFactory.getInstance("X.509")
                                             .generateCertificate(
@@ -67,18 +67,18 @@ public final class Pem {
                 }
             }
         } catch (IOException | GeneralSecurityException | IllegalStateException e) {
-            throw new PemException(where + ": is not a readable PEM certificate", e);
+            throw new PemException(sourceName + ": is not a readable PEM certificate", e);
         }
-        if (found.isEmpty()) {
-            throw new PemException(where + ": holds no PEM certificate");
+        if (certificates.isEmpty()) {
+            throw new PemException(sourceName + ": holds no PEM certificate");
         }
-        return List.copyOf(found);
+        return List.copyOf(certificates);
     }
 
     /**
  * Parses the first unencrypted RSA, EC or Ed25519 key, in PKCS#1, SEC 1 or PKCS#8 format.
  */
-    public static PrivateKey privateKey(String where, String pem) {
+    public static PrivateKey parsePrivateKey(String sourceName, String pem) {
         var converter =
                 new JcaPEMKeyConverter()
                         .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
@@ -92,34 +92,34 @@ public final class Pem {
                 }
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            throw new PemException(where + ": is not a readable PEM key", e);
+            throw new PemException(sourceName + ": is not a readable PEM key", e);
         }
-        throw new PemException(where + ": has no private key in PEM without a passphrase");
+        throw new PemException(sourceName + ": has no private key in PEM without a passphrase");
     }
 
     /** Returns trust managers that accept the authorities in a text, and no others. */
-    public static TrustManagerFactory trustManagers(String where, String pem) {
+    public static TrustManagerFactory trustManagers(String sourceName, String pem) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (X509Certificate certificate : certificates(where, pem)) {
+            for (X509Certificate certificate : parseCertificates(sourceName, pem)) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             var trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(store);
             return trust;
         } catch (GeneralSecurityException | IOException e) {
-            throw new PemException(where + ": is not a usable certificate authority", e);
+            throw new PemException(sourceName + ": is not a usable certificate authority", e);
         }
     }
 
     /**
  * Returns a client TLS context that trusts only the given certificate authorities.
  */
-    public static SSLContext trusting(String where, String pem) {
+    public static SSLContext sslContextTrusting(String sourceName, String pem) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trustManagers(where, pem).getTrustManagers(), null);
+            context.init(null, trustManagers(sourceName, pem).getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no TLS provider", e);
@@ -130,7 +130,7 @@ public final class Pem {
         return "-----BEGIN "
                 + label
                 + "-----\n"
-                + LINES.encodeToString(content)
+                + BASE64_ENCODER.encodeToString(content)
                 + "\n-----END "
                 + label
                 + "-----\n";

@@ -22,14 +22,14 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     /**
      * Parses PEM texts.
      *
-     * @throws PemException beginning with {@code where}, if a text is unusable or the two do not
+     * @throws PemException beginning with {@code sourceName}, if a text is unusable or the two do not
      *     match
      */
-    public static TlsIdentity parse(String where, String certificatePem, String keyPem) {
+    public static TlsIdentity parse(String sourceName, String certificatePem, String keyPem) {
         var identity =
                 new TlsIdentity(
-                        Pem.certificates(where, certificatePem), Pem.privateKey(where, keyPem));
-        String mismatch = where + ": the key does not belong to the certificate";
+                        Pem.parseCertificates(sourceName, certificatePem), Pem.parsePrivateKey(sourceName, keyPem));
+        String mismatch = sourceName + ": the key does not belong to the certificate";
         try {
             var signature =
                     Signature.getInstance(

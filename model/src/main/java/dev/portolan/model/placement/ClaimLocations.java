@@ -27,12 +27,12 @@ public record ClaimLocations(
     }
 
     /** Returns true if the cluster already has the volumes of at least one replica. */
-    public boolean areOn(ClusterName cluster) {
-        return replicas.containsKey(cluster) || (!shared.isEmpty() && admits(cluster));
+    public boolean hasVolumesOn(ClusterName cluster) {
+        return replicas.containsKey(cluster) || (!shared.isEmpty() && hasSharedClaimsOn(cluster));
     }
 
     /** Returns true if the cluster is known to lack none of the shared claims. */
-    public boolean admits(ClusterName cluster) {
+    public boolean hasSharedClaimsOn(ClusterName cluster) {
         return unlisted.isEmpty()
                 && shared.values().stream().allMatch(clusters -> clusters.contains(cluster));
     }

@@ -13,27 +13,27 @@ import java.util.Map;
  * An immutable snapshot of all member clusters (the fleet) at one revision. Together with the request, it is the scheduler's input. Views that share the same {@code members} list are scheduled faster, because the scheduler may cache data derived from it.
  * @param basedOn the store revision of the snapshot
  * @param members the member clusters, sorted by name
- * @param claims the capacity that placements occupy on each member, in the same order; includes the workload being scheduled
+ * @param reservedCapacity the capacity that placements occupy on each member, in the same order; includes the workload being scheduled
  * @param services the replicas of each service, by cluster
  * @param callers the replicas of the workloads that call each service, by cluster
- * @param neighbours the workloads that have an affinity or anti-affinity with the one being scheduled, sorted by name
+ * @param relatedWorkloads the workloads that have an affinity or anti-affinity with the one being scheduled, sorted by name
  */
 public record FleetView(
         Revision basedOn,
         List<MemberCluster> members,
-        List<Claim> claims,
+        List<ReservedCapacity> reservedCapacity,
         Map<ServiceRef, Map<ClusterName, Integer>> services,
         Map<ServiceRef, Map<ClusterName, Integer>> callers,
-        List<Neighbour> neighbours) {
+        List<RelatedWorkload> relatedWorkloads) {
     public FleetView {
         members = List.copyOf(members);
-        claims = List.copyOf(claims);
+        reservedCapacity = List.copyOf(reservedCapacity);
         services = ImmutableCopy.of(services);
         callers = ImmutableCopy.of(callers);
-        neighbours = List.copyOf(neighbours);
-        if (members.size() != claims.size()) {
+        relatedWorkloads = List.copyOf(relatedWorkloads);
+        if (members.size() != reservedCapacity.size()) {
             throw new IllegalArgumentException(
-                    "the fleet has " + members.size() + " members but reserved capacity for " + claims.size());
+                    "the fleet has " + members.size() + " members but reserved capacity for " + reservedCapacity.size());
         }
     }
 }

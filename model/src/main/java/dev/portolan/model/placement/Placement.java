@@ -94,10 +94,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     /**
  * The explanation and the observed state of a placement.
  * @param unplaced the number of replicas that no cluster had capacity for
- * @param verdicts the verdicts of {@link Plan#foremost}; {@link PlacementReview} recomputes them for all clusters
+ * @param verdicts the verdicts of {@link Plan#topVerdicts}; {@link PlacementExplainer} recomputes them for all clusters
  * @param refusals the number of clusters that each filter rejected, by filter name
  * @param clusters the workload's status in each cluster
- * @param history at most {@link #HISTORY} decisions, newest first
+ * @param history at most {@link #MAX_HISTORY_ENTRIES} decisions, newest first
  * @param nominated the unplaced replicas for which preemption is freeing capacity, by cluster; other workloads cannot use that capacity
  * @param preempted the number of unplaced replicas that were preempted; unlike other unplaced replicas, they do not keep running in their previous cluster
  * @param opinions the responses of placement plugins at the time of the decision
@@ -107,17 +107,17 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<Condition> conditions,
             int unplaced,
             String reason,
-            List<Verdict> verdicts,
+            List<PlacementVerdict> verdicts,
             Map<String, Integer> refusals,
             List<ClusterStatus> clusters,
             List<Decision> history,
             List<ClusterReplicas> nominated,
             int preempted,
-            List<PluginOpinion> opinions,
+            List<PluginResponse> opinions,
             List<ClusterReplicas> retainedVolumes) {
         public static final Status EMPTY =
                 new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of());
-        public static final int HISTORY = 10;
+        public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
             conditions = Json.listOrEmpty(conditions);
@@ -141,7 +141,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 List<Condition> conditions,
                 int unplaced,
                 String reason,
-                List<Verdict> verdicts,
+                List<PlacementVerdict> verdicts,
                 Map<String, Integer> refusals,
                 List<ClusterStatus> clusters,
                 List<Decision> history) {
@@ -162,12 +162,12 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         /**
  * Returns a copy with the verdicts replaced.
  */
-        public Status with(List<Verdict> all) {
+        public Status withVerdicts(List<PlacementVerdict> allVerdicts) {
             return new Status(
                     conditions,
                     unplaced,
                     reason,
-                    all,
+                    allVerdicts,
                     refusals,
                     clusters,
                     history,
@@ -200,7 +200,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         /**
  * The time after which the replicas of unschedulable pods are rescheduled.
  */
-        public static final Duration PENDING_LIMIT = Duration.ofMinutes(5);
+        public static final Duration PENDING_TIMEOUT = Duration.ofMinutes(5);
 
         public ClusterStatus {
             applied = applied == null ? Optional.empty() : applied;
@@ -225,10 +225,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         /**
  * Returns the time at which the pending pods are rescheduled; empty if there are none.
  */
-        public Optional<Instant> pendingUntil() {
+        public Optional<Instant> pendingDeadline() {
             return pending == 0
                     ? Optional.empty()
-                    : pendingSince.map(since -> since.plus(PENDING_LIMIT));
+                    : pendingSince.map(since -> since.plus(PENDING_TIMEOUT));
         }
     }
 
@@ -246,10 +246,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
  * @throws dev.portolan.model.resource.DocumentException if a field is invalid
  */
     public static Placement read(Document document) {
-        return document.as(Placement.class, Placement::of);
+        return document.decodeCached(Placement.class, Placement::decode);
     }
 
-    private static Placement of(Document document) {
+    private static Placement decode(Document document) {
         Content content = document.read(Content.class);
         return new Placement(
                 Namespace.of(content.metadata().namespace()),

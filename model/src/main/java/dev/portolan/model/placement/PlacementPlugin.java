@@ -20,8 +20,8 @@ public record PlacementPlugin(String name, Spec spec) {
  * @param timeout the time after which scheduling proceeds without a response
  */
     public record Spec(String address, Optional<String> caCertificate, Duration timeout) {
-        private static final Duration TIMEOUT = Duration.ofSeconds(1);
-        private static final Duration LONGEST = Duration.ofSeconds(10);
+        private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
+        private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
 
         public Spec {
             if (address == null || !address.matches("[^\\s/:]+:\\d{1,5}")) {
@@ -29,10 +29,10 @@ public record PlacementPlugin(String name, Spec spec) {
                         "address must be host:port, such as scores.example.org:9000, not " + address);
             }
             caCertificate = caCertificate == null ? Optional.empty() : caCertificate;
-            timeout = timeout == null ? TIMEOUT : timeout;
-            if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(LONGEST) > 0) {
+            timeout = timeout == null ? DEFAULT_TIMEOUT : timeout;
+            if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
                 throw new IllegalArgumentException(
-                        "timeout must be more than 0 and at most " + LONGEST + ", not " + timeout);
+                        "timeout must be more than 0 and at most " + MAX_TIMEOUT + ", not " + timeout);
             }
         }
     }

@@ -12,15 +12,15 @@ public interface PlacementPreview {
  * @throws dev.portolan.model.resource.DocumentException if the manifest is invalid
  * @throws dev.portolan.model.resource.StoreException if the state of the clusters cannot be read
  */
-    Answer preview(Document manifest);
+    Result preview(Document manifest);
 
-    sealed interface Answer {}
+    sealed interface Result {}
 
     /** The plan that would be committed. */
-    record Planned(Plan plan) implements Answer {}
+    record Planned(Plan plan) implements Result {}
 
     /**
  * No policy selects the manifest, so it would not be propagated.
  */
-    record NotSelected(String message) implements Answer {}
+    record NotSelected(String message) implements Result {}
 }

@@ -18,8 +18,8 @@ import java.util.TreeMap;
  * @param current the existing placement, if there is one
  * @param volumes the copies of the workload's replicated volumes; empty if they are not protected. While a copy is primary, the workload can run only in its cluster
  * @param quotas the quota limits of the workload's namespace
- * @param opinions the responses of the plugins that the policy enables
- * @param yielded the capacity that preempting other workloads would free, by cluster; the scheduler treats it as free
+ * @param pluginResponses the responses of the plugins that the policy enables
+ * @param freedByPreemption the capacity that preempting other workloads would free, by cluster; the scheduler treats it as free
  * @param claims the clusters that hold the workload's PersistentVolumeClaims
  * @param permission the clusters that the policy's author may use
  */
@@ -27,17 +27,17 @@ public record PlacementRequest(
         Workload workload,
         PlacementPolicy policy,
         Optional<Placement> current,
-        List<VolumePlace> volumes,
+        List<VolumeLocation> volumes,
         List<QuotaLimit> quotas,
-        List<PluginOpinion> opinions,
-        Map<ClusterName, ResourceVector> yielded,
+        List<PluginResponse> pluginResponses,
+        Map<ClusterName, ResourceVector> freedByPreemption,
         ClaimLocations claims,
         PlacePermission permission) {
     public PlacementRequest {
         volumes = List.copyOf(volumes);
         quotas = List.copyOf(quotas);
-        opinions = List.copyOf(opinions);
-        yielded = Map.copyOf(yielded);
+        pluginResponses = List.copyOf(pluginResponses);
+        freedByPreemption = Map.copyOf(freedByPreemption);
     }
 
     /**
@@ -47,7 +47,7 @@ public record PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
             Optional<Placement> current,
-            List<VolumePlace> volumes,
+            List<VolumeLocation> volumes,
             List<QuotaLimit> quotas) {
         this(
                 workload,
@@ -68,7 +68,7 @@ public record PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
             Optional<Placement> current,
-            List<VolumePlace> volumes) {
+            List<VolumeLocation> volumes) {
         this(workload, policy, current, volumes, List.of());
     }
 
@@ -77,14 +77,14 @@ public record PlacementRequest(
      * the workload may move freely, or follows the primary of its protected volumes.
      */
     public Map<ClusterName, Integer> pinnedByVolumes() {
-        if (!staysWithVolumes()) {
+        if (!mustStayWithVolumes()) {
             return Map.of();
         }
         Map<ClusterName, Integer> pinned =
                 new TreeMap<>(current.map(Placement::replicasWithVolumes).orElse(Map.of()));
         if (workload.claimTemplates().isEmpty()) {
             // Replicas without volumes of their own follow a claim that was added to them.
-            pinned.keySet().removeIf(cluster -> !claims.admits(cluster));
+            pinned.keySet().removeIf(cluster -> !claims.hasSharedClaimsOn(cluster));
         } else if (pinned.isEmpty() || dividesAmongMoreThan(pinned.size())) {
             claims.replicas().forEach((cluster, count) -> pinned.merge(cluster, count, Math::max));
         }
@@ -104,8 +104,8 @@ public record PlacementRequest(
      * Returns true if the workload has persistent data that does not move with it, and must not
      * start without it.
      */
-    public boolean staysWithVolumes() {
+    public boolean mustStayWithVolumes() {
         return workload.isPinnedToVolumes(policy)
-                && volumes.stream().noneMatch(VolumePlace::primary);
+                && volumes.stream().noneMatch(VolumeLocation::primary);
     }
 }

@@ -15,10 +15,10 @@ import java.util.TreeMap;
  * @param basedOn the store revision that the scheduler saw
  * @param clusters the replica assignments, sorted by cluster name; empty if the workload fits nowhere
  * @param unplaced the number of replicas that no cluster had capacity for
- * @param broken the extent to which a lack of capacity violates the policy's spread and division rules; 0 if they are met
- * @param cramped whether more capacity could improve the plan even with all replicas placed: some remain on a cluster that they should leave, or a cluster that should also run them is full
+ * @param violations the extent to which a lack of capacity violates the policy's spread and division rules; 0 if they are met
+ * @param capacityLimited whether more capacity could improve the plan even with all replicas placed: some remain on a cluster that they should leave, or a cluster that should also run them is full
  * @param verdicts one verdict for every cluster, sorted by name; may be computed lazily
- * @param foremost the verdicts for the clusters with the most replicas and for the best unused clusters; may be computed lazily
+ * @param topVerdicts the verdicts for the clusters with the most replicas and for the best unused clusters; may be computed lazily
  * @param refusals the number of clusters that each filter rejected, by filter name
  * @param reason a one-sentence summary of the decision
  */
@@ -28,24 +28,24 @@ public record Plan(
         Revision basedOn,
         List<ClusterReplicas> clusters,
         int unplaced,
-        long broken,
-        boolean cramped,
-        List<Verdict> verdicts,
-        List<Verdict> foremost,
+        long violations,
+        boolean capacityLimited,
+        List<PlacementVerdict> verdicts,
+        List<PlacementVerdict> topVerdicts,
         Map<String, Integer> refusals,
         String reason) {
     public Plan {
         reason = MessageText.abbreviate(reason);
         clusters = List.copyOf(clusters);
         verdicts = Collections.unmodifiableList(verdicts);
-        foremost = Collections.unmodifiableList(foremost);
+        topVerdicts = Collections.unmodifiableList(topVerdicts);
         refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
     }
 
     /**
  * Returns a copy that places no replicas, with {@code cause} as its reason.
  */
-    public Plan heldBack(String why) {
+    public Plan heldBack(String cause) {
         return new Plan(
                 workload,
                 policy,
@@ -54,24 +54,24 @@ public record Plan(
                 workload.replicas(),
                 0,
                 false,
-                verdicts.stream().map(verdict -> verdict.heldBack(why)).toList(),
-                foremost.stream().map(verdict -> verdict.heldBack(why)).toList(),
+                verdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
+                topVerdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
                 refusals,
-                why);
+                cause);
     }
 
-    public Plan adding(String more) {
+    public Plan withReasonAppended(String detail) {
         return new Plan(
                 workload,
                 policy,
                 basedOn,
                 clusters,
                 unplaced,
-                broken,
-                cramped,
+                violations,
+                capacityLimited,
                 verdicts,
-                foremost,
+                topVerdicts,
                 refusals,
-                reason + "; " + more);
+                reason + "; " + detail);
     }
 }

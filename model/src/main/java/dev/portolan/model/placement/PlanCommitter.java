@@ -47,7 +47,7 @@ public interface PlanCommitter {
     /**
  * The capacity is no longer free, so the workload must be scheduled again.
  */
-    record Refused(List<Shortage> shortages) implements Outcome {
+    record Refused(List<CapacityShortage> shortages) implements Outcome {
         public Refused {
             shortages = List.copyOf(shortages);
         }
@@ -56,33 +56,33 @@ public interface PlanCommitter {
     /**
  * The plan would exceed the namespace's quotas, so the workload must be scheduled again. Lists one violation for each limit.
  */
-    record OverQuota(List<Excess> excesses) implements Outcome {
+    record OverQuota(List<QuotaViolation> violations) implements Outcome {
         public OverQuota {
-            excesses = List.copyOf(excesses);
+            violations = List.copyOf(violations);
         }
     }
 
     /**
  * A quota limit, and the resources that the plan requested in its scope.
  */
-    record Excess(QuotaLimit limit, ResourceVector asked) {
+    record QuotaViolation(QuotaLimit limit, ResourceVector requested) {
         /**
  * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
  */
         @Override
         public String toString() {
-            return limit.refusal(asked);
+            return limit.rejectionMessage(requested);
         }
     }
 
     /**
  * The Placement, the workload or a cluster was changed or deleted, or the term has ended. The caller must read the state again.
  */
-    record Stale(String what) implements Outcome {}
+    record Stale(String message) implements Outcome {}
 
     /**
  * A resource of which the plan requested more than a cluster has free.
  */
-    record Shortage(
-            ClusterName cluster, String resource, ResourceVector asked, ResourceVector free) {}
+    record CapacityShortage(
+            ClusterName cluster, String resource, ResourceVector requested, ResourceVector free) {}
 }

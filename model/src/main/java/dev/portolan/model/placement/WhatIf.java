@@ -17,37 +17,37 @@ public interface WhatIf {
  * Simulates all the events together.
  * @throws IllegalArgumentException if a cluster or workload does not exist, or a joining cluster already exists
  */
-    Outcome suppose(List<Supposition> suppositions);
+    Outcome simulate(List<Hypothesis> hypotheses);
 
     /**
  * A hypothetical event.
  */
-    sealed interface Supposition {}
+    sealed interface Hypothesis {}
 
     /**
  * A cluster and its pods are lost for longer than any toleration. Protected volumes fail over to the copy with the lowest lag.
  */
-    record Lost(ClusterName cluster) implements Supposition {}
+    record ClusterLost(ClusterName cluster) implements Hypothesis {}
 
     /**
  * A reachable cluster is drained of all workloads that fit elsewhere.
  */
-    record Drained(ClusterName cluster) implements Supposition {}
+    record ClusterDrained(ClusterName cluster) implements Hypothesis {}
 
     /**
  * A cluster joins, with the capacity given in the status of its MemberCluster.
  */
-    record Joined(Document member) implements Supposition {}
+    record ClusterJoined(Document member) implements Hypothesis {}
 
     /**
  * An object is created or updated.
  */
-    record Applied(ResourceKey key, Document object) implements Supposition {}
+    record ObjectApplied(ResourceKey key, Document object) implements Hypothesis {}
 
     /**
  * A workload is scaled to this number of replicas.
  */
-    record Scaled(WorkloadRef workload, int replicas) implements Supposition {}
+    record WorkloadScaled(WorkloadRef workload, int replicas) implements Hypothesis {}
 
     /**
  * The predicted result.

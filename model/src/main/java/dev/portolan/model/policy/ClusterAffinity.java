@@ -50,30 +50,30 @@ public record ClusterAffinity(
                 && !exclude.contains(member.name())
                 && labelSelector.map(selector -> selector.matches(member.labels())).orElse(true)
                 && fieldSelector.map(selector -> matchesFields(selector, member)).orElse(true)
-                && celExpressions.stream().allMatch(expression -> expression.holdsFor(member));
+                && celExpressions.stream().allMatch(expression -> expression.matches(member));
     }
 
     /**
  * Evaluates the field selector. In a multi-zone cluster, a positive requirement must hold for any zone, and a negative one for all zones.
  */
     private static boolean matchesFields(LabelSelector selector, MemberCluster member) {
-        List<Map<String, String>> views = fieldViews(member);
+        List<Map<String, String>> zoneFieldSets = fieldsPerZone(member);
         return selector.matchLabels().entrySet().stream()
-                        .allMatch(e ->
-                                views.stream()
+                        .allMatch(label ->
+                                zoneFieldSets.stream()
                                         .anyMatch(
-                                                view -> e.getValue().equals(view.get(e.getKey()))))
+                                                zoneFields -> label.getValue().equals(zoneFields.get(label.getKey()))))
                 && selector.matchExpressions().stream()
                         .allMatch(requirement ->
                                 switch (requirement.operator()) {
                                     case In, Exists ->
-                                            views.stream().anyMatch(requirement::matches);
+                                            zoneFieldSets.stream().anyMatch(requirement::matches);
                                     case NotIn, DoesNotExist ->
-                                            views.stream().allMatch(requirement::matches);
+                                            zoneFieldSets.stream().allMatch(requirement::matches);
                                 });
     }
 
-    private static List<Map<String, String>> fieldViews(MemberCluster member) {
+    private static List<Map<String, String>> fieldsPerZone(MemberCluster member) {
         Map<String, String> fields = new HashMap<>();
         putUnlessEmpty(fields, "provider", member.spec().provider());
         putUnlessEmpty(fields, "region", member.spec().region());
@@ -82,9 +82,9 @@ public record ClusterAffinity(
         }
         return member.spec().zones().stream()
                 .map(zone -> {
-                    Map<String, String> view = new HashMap<>(fields);
-                    view.put("zone", zone);
-                    return view;
+                    Map<String, String> zoneFields = new HashMap<>(fields);
+                    zoneFields.put("zone", zone);
+                    return zoneFields;
                 })
                 .toList();
     }

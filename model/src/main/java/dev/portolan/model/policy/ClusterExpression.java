@@ -39,12 +39,12 @@ public final class ClusterExpression {
     static final String VARIABLE = "cluster";
     private static final int MAX_CHARACTERS = 2_000;
     private static final int MAX_DEPTH = 32;
-    private static final double MILLICORES = 1000;
+    private static final double MILLICORES_PER_CORE = 1000;
 
     /** The highest cost on a cluster with more or longer labels than the estimate assumes. */
     private static final int MAX_RUNTIME_COST = 10 * MAX_COST;
 
-    private static final int CACHED_CHARACTERS = 200_000;
+    private static final int MAX_CACHED_CHARACTERS = 200_000;
 
     private static final Cel CEL =
             CelFactory.plannerCelBuilder()
@@ -61,9 +61,9 @@ public final class ClusterExpression {
     /**
  * Compiled programs by source text. A program takes far more memory than its text, so stored policies keep only the text.
  */
-    private static final Cache<String, Compiled> PROGRAMS =
+    private static final Cache<String, Compiled> PROGRAM_CACHE =
             CacheBuilder.newBuilder()
-                    .maximumWeight(CACHED_CHARACTERS)
+                    .maximumWeight(MAX_CACHED_CHARACTERS)
                     .weigher((String text, Compiled _) -> text.length())
                     .build();
 
@@ -83,7 +83,7 @@ public final class ClusterExpression {
                     "an expression may have at most " + MAX_CHARACTERS + " characters, not " + text.length());
         }
         this.text = text;
-        this.cost = compiled(text).cost();
+        this.cost = compileCached(text).cost();
     }
 
     /**
@@ -99,8 +99,8 @@ public final class ClusterExpression {
      * @throws ExpressionCostException if it costs too much; this depends on the text and the
      *     cluster alone
      */
-    public boolean holdsFor(MemberCluster member) {
-        Compiled compiled = compiled(text);
+    public boolean matches(MemberCluster member) {
+        Compiled compiled = compileCached(text);
         if (compiled.program().isEmpty()
                 || ExpressionCost.of(compiled.parsed(), inputSize(member)) > MAX_RUNTIME_COST) {
             throw new ExpressionCostException(
@@ -111,17 +111,17 @@ public final class ClusterExpression {
         }
         try {
             return Boolean.TRUE.equals(
-                    compiled.program().get().eval(Map.of(VARIABLE, variable(member))));
+                    compiled.program().get().eval(Map.of(VARIABLE, clusterVariable(member))));
         } catch (CelEvaluationException e) {
             return false;
         }
     }
 
-    private static Compiled compiled(String text) {
-        Compiled compiled = PROGRAMS.getIfPresent(text);
+    private static Compiled compileCached(String text) {
+        Compiled compiled = PROGRAM_CACHE.getIfPresent(text);
         if (compiled == null) {
             compiled = compile(text);
-            PROGRAMS.put(text, compiled);
+            PROGRAM_CACHE.put(text, compiled);
         }
         return compiled;
     }
@@ -166,7 +166,7 @@ public final class ClusterExpression {
                         .orElseThrow());
     }
 
-    private static Map<String, Object> variable(MemberCluster member) {
+    private static Map<String, Object> clusterVariable(MemberCluster member) {
         var allocatable = member.status().allocatable();
         return Map.of(
                 "name", member.name().value(),
@@ -178,7 +178,7 @@ public final class ClusterExpression {
                 "version", member.status().kubernetesVersion(),
                 "allocatable",
                         Map.of(
-                                "cpu", allocatable.cpu().value() / MILLICORES,
+                                "cpu", allocatable.cpu().value() / MILLICORES_PER_CORE,
                                 "memory", allocatable.memory().value(),
                                 "pods", allocatable.pods(),
                                 "extended", allocatable.extended()));

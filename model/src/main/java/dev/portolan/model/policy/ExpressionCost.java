@@ -30,7 +30,7 @@ final class ExpressionCost {
     /**
  * Detects patterns with non-ASCII characters or classes. Their case folding is costly in RE2/J, and labels and names are ASCII.
  */
-    private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\(x\\{|[pP])");
+    private static final Pattern NON_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\(x\\{|[pP])");
 
     /**
  * The size of a cluster's largest list or map, and the length of its longest string.
@@ -62,13 +62,13 @@ final class ExpressionCost {
         }
     }
 
-    private final Size text;
-    private final Size collection;
+    private final Size textSize;
+    private final Size collectionSize;
     private double total;
 
     private ExpressionCost(InputSize input) {
-        text = Size.ofText(input.characters());
-        collection = new Size(input.entries(), text);
+        textSize = Size.ofText(input.characters());
+        collectionSize = new Size(input.entries(), textSize);
     }
 
     /**
@@ -80,8 +80,8 @@ final class ExpressionCost {
         return (int) Math.ceil(cost.total);
     }
 
-    private Size visit(CelExpr expr, Map<String, Size> scope, double times) {
-        total += times;
+    private Size visit(CelExpr expr, Map<String, Size> scope, double evaluations) {
+        total += evaluations;
         return switch (expr.getKind()) {
             case CONSTANT -> constant(expr.constant());
             case IDENT ->
@@ -90,19 +90,19 @@ final class ExpressionCost {
                             isCluster(expr, scope)
                                     ? new Size(
                                             CLUSTER_FIELDS,
-                                            new Size(collection.length(), collection).max(text))
+                                            new Size(collectionSize.length(), collectionSize).max(textSize))
                                     : Size.SCALAR);
-            case SELECT -> select(expr.select(), scope, times);
-            case CALL -> call(expr.call(), scope, times);
-            case LIST -> literal(expr.list().elements(), scope, times);
+            case SELECT -> select(expr.select(), scope, evaluations);
+            case CALL -> call(expr.call(), scope, evaluations);
+            case LIST -> literal(expr.list().elements(), scope, evaluations);
             case MAP ->
                     literal(
                             expr.map().entries().stream()
                                     .flatMap(entry -> Stream.of(entry.key(), entry.value()))
                                     .toList(),
                             scope,
-                            times);
-            case COMPREHENSION -> comprehension(expr.comprehension(), scope, times);
+                            evaluations);
+            case COMPREHENSION -> comprehension(expr.comprehension(), scope, evaluations);
             default -> {
                 total = Double.POSITIVE_INFINITY;
                 yield Size.SCALAR;
@@ -130,43 +130,43 @@ final class ExpressionCost {
         return name.equals(ClusterExpression.VARIABLE) && !scope.containsKey(name);
     }
 
-    private Size select(CelExpr.CelSelect select, Map<String, Size> scope, double times) {
+    private Size select(CelExpr.CelSelect select, Map<String, Size> scope, double evaluations) {
         if (!isCluster(select.operand(), scope)) {
-            return visit(select.operand(), scope, times).element();
+            return visit(select.operand(), scope, evaluations).element();
         }
         return switch (select.field()) {
-            case "name", "provider", "region", "version" -> text;
-            case "allocatable" -> new Size(4, collection);
-            default -> collection;
+            case "name", "provider", "region", "version" -> textSize;
+            case "allocatable" -> new Size(4, collectionSize);
+            default -> collectionSize;
         };
     }
 
-    private Size literal(List<CelExpr> elements, Map<String, Size> scope, double times) {
+    private Size literal(List<CelExpr> elements, Map<String, Size> scope, double evaluations) {
         Size largest = Size.SCALAR;
         for (CelExpr element : elements) {
-            largest = largest.max(visit(element, scope, times));
+            largest = largest.max(visit(element, scope, evaluations));
         }
         var size = new Size(Math.max(1, elements.size()), largest);
-        total += times * size.units();
+        total += evaluations * size.units();
         return size;
     }
 
-    private Size call(CelExpr.CelCall call, Map<String, Size> scope, double times) {
+    private Size call(CelExpr.CelCall call, Map<String, Size> scope, double evaluations) {
         List<CelExpr> operands =
                 Stream.concat(call.target().stream(), call.args().stream()).toList();
         List<Size> sizes = new ArrayList<>();
-        operands.forEach(operand -> sizes.add(visit(operand, scope, times)));
+        operands.forEach(operand -> sizes.add(visit(operand, scope, evaluations)));
         if (sizes.isEmpty()) {
             return Size.SCALAR;
         }
         Size first = sizes.getFirst();
         Size last = sizes.getLast();
         total +=
-                times
+                evaluations
                         * switch (call.function()) {
                             case "_[_]" -> last.units();
                             case "contains" -> first.units() * last.units();
-                            case "matches" -> first.units() * programSize(operands.getLast());
+                            case "matches" -> first.units() * regexProgramSize(operands.getLast());
                             default -> sizes.stream().mapToDouble(Size::units).sum();
                         };
         return switch (call.function()) {
@@ -193,23 +193,23 @@ final class ExpressionCost {
  * Estimates a macro's loop. The standard macros add at most one element to their result in each iteration.
  */
     private Size comprehension(
-            CelExpr.CelComprehension loop, Map<String, Size> scope, double times) {
-        Size range = visit(loop.iterRange(), scope, times);
+            CelExpr.CelComprehension loop, Map<String, Size> scope, double evaluations) {
+        Size range = visit(loop.iterRange(), scope, evaluations);
         Map<String, Size> inner = new HashMap<>(scope);
-        inner.put(loop.accuVar(), visit(loop.accuInit(), scope, times));
+        inner.put(loop.accuVar(), visit(loop.accuInit(), scope, evaluations));
         inner.put(loop.iterVar(), range.element());
-        var _ = visit(loop.loopCondition(), inner, times * range.length());
-        Size step = visit(loop.loopStep(), inner, times * range.length());
+        var _ = visit(loop.loopCondition(), inner, evaluations * range.length());
+        Size step = visit(loop.loopStep(), inner, evaluations * range.length());
         return step.nested() == null ? Size.SCALAR : new Size(range.length(), step.nested());
     }
 
     /**
  * Estimates the size of a compiled regular expression. RE2 unrolls counted repetitions, so repeated groups multiply it.
  */
-    private static double programSize(CelExpr pattern) {
+    private static double regexProgramSize(CelExpr pattern) {
         if (pattern.getKind() != CelExpr.ExprKind.Kind.CONSTANT
                 || pattern.constant().getKind() != CelConstant.Kind.STRING_VALUE
-                || BEYOND_ASCII.matcher(pattern.constant().stringValue()).find()) {
+                || NON_ASCII.matcher(pattern.constant().stringValue()).find()) {
             return Double.POSITIVE_INFINITY;
         }
         String regex = pattern.constant().stringValue();

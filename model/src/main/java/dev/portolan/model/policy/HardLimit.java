@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @see <a href="https://kubernetes.io/docs/concepts/policy/resource-quotas/">Resource Quotas</a>
  */
 public record HardLimit(String name, long amount) {
-    private static final String REQUESTS = "requests.";
+    private static final String REQUESTS_PREFIX = "requests.";
 
     /**
  * Parses limits and sorts them by name.
@@ -25,13 +25,13 @@ public record HardLimit(String name, long amount) {
     public static List<HardLimit> parse(Map<String, String> hard) {
         List<HardLimit> limits = new ArrayList<>();
         new TreeMap<>(hard)
-                .forEach((name, amount) -> limits.add(new HardLimit(name, amount(name, amount))));
+                .forEach((name, amount) -> limits.add(new HardLimit(name, parseAmount(name, amount))));
         return limits;
     }
 
-    private static long amount(String name, String text) {
+    private static long parseAmount(String name, String text) {
         String resource = resource(name);
-        if (!isCounted(resource) || name.equals(REQUESTS + "pods")) {
+        if (!isSupported(resource) || name.equals(REQUESTS_PREFIX + "pods")) {
             throw new IllegalArgumentException(
                     name + " is not supported: use pods, requests.cpu, requests.memory, requests.ephemeral-storage, or an extended resource such as requests.nvidia.com/gpu");
         }
@@ -42,7 +42,7 @@ public record HardLimit(String name, long amount) {
         return amount;
     }
 
-    private static boolean isCounted(String resource) {
+    private static boolean isSupported(String resource) {
         return switch (resource) {
             case "cpu", "memory", "ephemeral-storage", "pods" -> true;
             default -> resource.startsWith("hugepages-") || isExtended(resource);
@@ -60,13 +60,13 @@ public record HardLimit(String name, long amount) {
     }
 
     private static String resource(String name) {
-        return name.startsWith(REQUESTS) ? name.substring(REQUESTS.length()) : name;
+        return name.startsWith(REQUESTS_PREFIX) ? name.substring(REQUESTS_PREFIX.length()) : name;
     }
 
     /**
  * Returns the used quantity for each key of {@code hard}.
  */
-    static Map<String, String> used(Map<String, String> hard, ResourceVector used) {
+    static Map<String, String> formatUsage(Map<String, String> hard, ResourceVector used) {
         Map<String, String> amounts = new TreeMap<>();
         hard.keySet().forEach(name -> amounts.put(name, used.display(resource(name))));
         return amounts;
@@ -82,14 +82,14 @@ public record HardLimit(String name, long amount) {
     /**
  * Returns true if pods must declare a request for this resource, as in Kubernetes. Otherwise they would bypass the limit.
  */
-    boolean isRequired() {
+    boolean requiresExplicitRequest() {
         return resource().equals("cpu") || resource().equals("memory");
     }
 
     /**
  * Formats an amount of this resource as a quantity, such as {@code 250m} or {@code 4Gi}.
  */
-    String display(long value) {
+    String format(long value) {
         return switch (resource()) {
             case "cpu" -> new Millicores(value).toString();
             case "memory", "ephemeral-storage" -> new Bytes(value).toString();

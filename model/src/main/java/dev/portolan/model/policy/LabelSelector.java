@@ -22,14 +22,14 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
     public record Requirement(String key, Operator operator, List<String> values) {
         public Requirement {
             values = Json.listOrEmpty(values);
-            boolean wantsValues = operator == Operator.In || operator == Operator.NotIn;
-            if (wantsValues == values.isEmpty()) {
+            boolean needsValues = operator == Operator.In || operator == Operator.NotIn;
+            if (needsValues == values.isEmpty()) {
                 throw new IllegalArgumentException(
                         "selector on "
                                 + key
                                 + ": "
                                 + operator
-                                + (wantsValues ? " needs values" : " takes no values"));
+                                + (needsValues ? " needs values" : " takes no values"));
             }
         }
 
@@ -53,7 +53,7 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
 
     public boolean matches(Map<String, String> labels) {
         return matchLabels.entrySet().stream()
-                        .allMatch(e -> e.getValue().equals(labels.get(e.getKey())))
+                        .allMatch(label -> label.getValue().equals(labels.get(label.getKey())))
                 && matchExpressions.stream().allMatch(requirement -> requirement.matches(labels));
     }
 
@@ -67,11 +67,11 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
                         .sorted();
         Stream<String> expressions =
                 matchExpressions.stream()
-                        .map(r ->
-                                r.key()
+                        .map(requirement ->
+                                requirement.key()
                                         + " "
-                                        + r.operator()
-                                        + (r.values().isEmpty() ? "" : " " + r.values()));
+                                        + requirement.operator()
+                                        + (requirement.values().isEmpty() ? "" : " " + requirement.values()));
         return Stream.concat(equalities, expressions).collect(Collectors.joining(", "));
     }
 }

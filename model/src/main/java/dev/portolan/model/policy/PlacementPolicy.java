@@ -43,12 +43,12 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             WorkloadAffinity workloadAffinity,
             WorkloadAffinity workloadAntiAffinity,
             List<PluginRule> plugins,
-            Occasions decideAgain,
+            RescheduleTriggers decideAgain,
             VolumeAffinity volumeAffinity) {
         /**
  * The time for which replicas stay on an unreachable cluster if the policy has no matching toleration.
  */
-        public static final Duration UNREACHABLE_LIMIT = Duration.ofMinutes(5);
+        public static final Duration DEFAULT_UNREACHABLE_TOLERATION = Duration.ofMinutes(5);
 
         public Spec {
             resourceSelectors = Json.listOrEmpty(resourceSelectors);
@@ -67,7 +67,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             workloadAntiAffinity =
                     workloadAntiAffinity == null ? WorkloadAffinity.NONE : workloadAntiAffinity;
             plugins = Json.listOrEmpty(plugins);
-            decideAgain = decideAgain == null ? Occasions.ALL : decideAgain;
+            decideAgain = decideAgain == null ? RescheduleTriggers.ALL : decideAgain;
             volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
             if (!spread.isEmpty() && (replicas.minClusters() > 0 || replicas.maxClusters() > 0)) {
                 throw new IllegalArgumentException(
@@ -78,12 +78,12 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         /**
  * Returns a copy with another replica rule and without spread rules.
  */
-        public Spec with(ReplicaRule rule) {
-            return with(rule, volumeAffinity);
+        public Spec withReplicaRule(ReplicaRule rule) {
+            return withReplicaRule(rule, volumeAffinity);
         }
 
-        /** Returns the policy as {@link #with(ReplicaRule)} does, with another volume affinity. */
-        public Spec with(ReplicaRule rule, VolumeAffinity affinity) {
+        /** Returns the policy as {@link #withReplicaRule(ReplicaRule)} does, with another volume affinity. */
+        public Spec withReplicaRule(ReplicaRule rule, VolumeAffinity affinity) {
             return new Spec(
                     resourceSelectors,
                     priority,
@@ -102,16 +102,16 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         }
 
         /**
- * Returns the time for which replicas stay on an unreachable cluster; empty if they stay indefinitely. As in Kubernetes, the shortest toleration of {@link Taint#UNREACHABLE} applies. The default is {@link #UNREACHABLE_LIMIT}.
+ * Returns the time for which replicas stay on an unreachable cluster; empty if they stay indefinitely. As in Kubernetes, the shortest toleration of {@link Taint#UNREACHABLE} applies. The default is {@link #DEFAULT_UNREACHABLE_TOLERATION}.
  */
-        public Optional<Duration> unreachableLimit() {
+        public Optional<Duration> unreachableToleration() {
             Taint unreachable = new Taint(Taint.UNREACHABLE, "", Taint.Effect.NoExecute);
             List<Toleration> matching =
-                    tolerations.stream().filter(t -> t.tolerates(unreachable)).toList();
+                    tolerations.stream().filter(toleration -> toleration.tolerates(unreachable)).toList();
             return matching.isEmpty()
-                    ? Optional.of(UNREACHABLE_LIMIT)
+                    ? Optional.of(DEFAULT_UNREACHABLE_TOLERATION)
                     : matching.stream()
-                            .flatMap(t -> t.limit().stream())
+                            .flatMap(toleration -> toleration.duration().stream())
                             .min(Comparator.naturalOrder());
         }
     }
@@ -125,7 +125,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         PlacementPolicy policy =
                 new PlacementPolicy(
                         document.namespace(), document.name(), document.read(Spec.class, "spec"));
-        policy.checkReach();
+        policy.checkAntiAffinityNamespaces();
         PolicyLimits.checkCost(PolicyLimits.expressionCost(policy.spec()));
         return policy;
     }
@@ -133,10 +133,10 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     /**
  * Rejects a namespaced policy with a required anti-affinity to other namespaces. The rule is symmetric, so a tenant could use it to lock other tenants out of clusters.
  */
-    private void checkReach() {
-        List<WorkloadTerm> required = spec.workloadAntiAffinity().required();
+    private void checkAntiAffinityNamespaces() {
+        List<WorkloadAffinityTerm> required = spec.workloadAntiAffinity().required();
         for (int i = 0; i < required.size() && !namespace.isNone(); i++) {
-            if (!required.get(i).namespacesFrom(namespace).equals(List.of(namespace))) {
+            if (!required.get(i).effectiveNamespaces(namespace).equals(List.of(namespace))) {
                 throw new DocumentException(
                         "spec.workloadAntiAffinity.required[" + i + "].namespaces",
                         "a " + KIND + " may require anti-affinity only within its own namespace, " + namespace + "; use a " + CLUSTER_KIND + " for other namespaces");

@@ -54,7 +54,7 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
  * @param clusters the usage of each cluster that has its own limits
  */
     public record Status(
-            Map<String, String> hard, Map<String, String> used, List<ClusterUse> clusters) {
+            Map<String, String> hard, Map<String, String> used, List<ClusterUsage> clusters) {
         public static final Status EMPTY = new Status(Map.of(), Map.of(), List.of());
 
         public Status {
@@ -67,9 +67,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     /**
  * The limits and reserved amounts on one cluster.
  */
-    public record ClusterUse(
+    public record ClusterUsage(
             ClusterName cluster, Map<String, String> hard, Map<String, String> used) {
-        public ClusterUse {
+        public ClusterUsage {
             hard = Json.mapOrEmpty(hard);
             used = Json.mapOrEmpty(used);
         }
@@ -87,7 +87,7 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     /**
  * Returns the limits of the first {@code perCluster} entry that matches the member; empty if none does.
  */
-    public Map<String, String> hardOn(MemberCluster member) {
+    public Map<String, String> hardLimitsOn(MemberCluster member) {
         return spec.perCluster().stream()
                 .filter(entry -> appliesTo(entry, member))
                 .findFirst()
@@ -98,26 +98,26 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     /**
  * Returns every limit that applies to one placement: the federation-wide limits, then the per-cluster limits.
  * @param members the clusters to consider
- * @param all the reservations of all placements in the namespace, this one included
- * @param own the reservations of this placement
+ * @param namespaceUsage the reservations of all placements in the namespace, this one included
+ * @param placementUsage the reservations of this placement
  */
     public List<QuotaLimit> limits(
-            Collection<MemberCluster> members, QuotaLimit.Reserved all, QuotaLimit.Reserved own) {
+            Collection<MemberCluster> members, QuotaLimit.Reserved namespaceUsage, QuotaLimit.Reserved placementUsage) {
         List<QuotaLimit> limits = new ArrayList<>();
         for (HardLimit hard : HardLimit.parse(spec.hard())) {
-            limits.add(limit(Optional.empty(), hard, all.inAll(), own.inAll()));
+            limits.add(limit(Optional.empty(), hard, namespaceUsage.total(), placementUsage.total()));
         }
         if (spec.perCluster().isEmpty()) {
             return limits;
         }
         for (MemberCluster member : members) {
-            for (HardLimit hard : HardLimit.parse(hardOn(member))) {
+            for (HardLimit hard : HardLimit.parse(hardLimitsOn(member))) {
                 limits.add(
                         limit(
                                 Optional.of(member.name()),
                                 hard,
-                                all.on().apply(member.name()),
-                                own.on().apply(member.name())));
+                                namespaceUsage.onCluster().apply(member.name()),
+                                placementUsage.onCluster().apply(member.name())));
             }
         }
         return limits;
@@ -135,31 +135,31 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     private QuotaLimit limit(
-            Optional<ClusterName> cluster, HardLimit hard, ResourceVector all, ResourceVector own) {
+            Optional<ClusterName> cluster, HardLimit hard, ResourceVector namespaceUsage, ResourceVector placementUsage) {
         return new QuotaLimit(
                 namespace,
                 name,
                 cluster,
                 hard,
-                all.amount(hard.resource()),
-                own.amount(hard.resource()));
+                namespaceUsage.amount(hard.resource()),
+                placementUsage.amount(hard.resource()));
     }
 
     /**
  * Computes the status from the namespace's reservations.
  */
-    public Status status(Collection<MemberCluster> members, QuotaLimit.Reserved all) {
-        List<ClusterUse> clusters = new ArrayList<>();
+    public Status status(Collection<MemberCluster> members, QuotaLimit.Reserved namespaceUsage) {
+        List<ClusterUsage> clusters = new ArrayList<>();
         for (MemberCluster member : members) {
-            Map<String, String> hard = hardOn(member);
+            Map<String, String> hard = hardLimitsOn(member);
             if (!hard.isEmpty()) {
                 clusters.add(
-                        new ClusterUse(
+                        new ClusterUsage(
                                 member.name(),
                                 hard,
-                                HardLimit.used(hard, all.on().apply(member.name()))));
+                                HardLimit.formatUsage(hard, namespaceUsage.onCluster().apply(member.name()))));
             }
         }
-        return new Status(spec.hard(), HardLimit.used(spec.hard(), all.inAll()), clusters);
+        return new Status(spec.hard(), HardLimit.formatUsage(spec.hard(), namespaceUsage.total()), clusters);
     }
 }

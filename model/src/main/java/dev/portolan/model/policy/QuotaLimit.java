@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param quota the name of the PlacementQuota
  * @param cluster the cluster that is limited; empty for the sum over all clusters
  * @param used the amount reserved by all placements in the namespace, this one included; CPU is in millicores
- * @param own the part of {@code used} that this placement reserves
+ * @param usedByPlacement the part of {@code used} that this placement reserves
  */
 public record QuotaLimit(
         Namespace namespace,
@@ -21,64 +21,64 @@ public record QuotaLimit(
         Optional<ClusterName> cluster,
         HardLimit hard,
         long used,
-        long own) {
-    private static final Pattern USED =
+        long usedByPlacement) {
+    private static final Pattern USAGE_IN_MESSAGE =
             Pattern.compile("\\S+ of (\\S+ \\S+(?: on \\S+)?) used by others");
 
     /**
  * The resources that placements have reserved.
- * @param inAll the sum over all clusters
- * @param on returns the amount on one cluster
+ * @param total the sum over all clusters
+ * @param onCluster returns the amount on one cluster
  */
-    public record Reserved(ResourceVector inAll, Function<ClusterName, ResourceVector> on) {}
+    public record Reserved(ResourceVector total, Function<ClusterName, ResourceVector> onCluster) {}
 
     /**
  * Returns the total number of replicas that the limit allows this placement, up to {@link Integer#MAX_VALUE}.
  */
-    public int fits(ResourceVector pod) {
-        long each = pod.amount(hard.resource());
-        if (each <= 0) {
-            return hard.isRequired() && pod.pods() > 0 ? 0 : Integer.MAX_VALUE;
+    public int maxReplicas(ResourceVector podRequest) {
+        long amountPerPod = podRequest.amount(hard.resource());
+        if (amountPerPod <= 0) {
+            return hard.requiresExplicitRequest() && podRequest.pods() > 0 ? 0 : Integer.MAX_VALUE;
         }
-        return Math.clamp((hard.amount() - (used - own)) / each, 0, Integer.MAX_VALUE);
+        return Math.clamp((hard.amount() - (used - usedByPlacement)) / amountPerPod, 0, Integer.MAX_VALUE);
     }
 
     /**
  * Returns true if the placement may replace its current reservation with {@code requested}.
  */
-    public boolean admits(ResourceVector asked) {
-        long amount = asked.amount(hard.resource());
-        return amount <= 0 ? !hard.isRequired() : amount <= hard.amount() - (used - own);
+    public boolean admits(ResourceVector requested) {
+        long amount = requested.amount(hard.resource());
+        return amount <= 0 ? !hard.requiresExplicitRequest() : amount <= hard.amount() - (used - usedByPlacement);
     }
 
     /**
  * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
- * @param asked the resources that the placement would reserve in the limit's scope
+ * @param requested the resources that the placement would reserve in the limit's scope
  */
-    public String refusal(ResourceVector asked) {
-        String words = "quota " + quota + " of namespace " + namespace + ": ";
-        long amount = asked.amount(hard.resource());
+    public String rejectionMessage(ResourceVector requested) {
+        String prefix = "quota " + quota + " of namespace " + namespace + ": ";
+        long amount = requested.amount(hard.resource());
         if (amount <= 0) {
-            return words
+            return prefix
                     + hard.resource()
                     + " is limited, and the pods do not say how much they request";
         }
-        return words
-                + hard.display(used - own)
+        return prefix
+                + hard.format(used - usedByPlacement)
                 + " of "
-                + hard.display(hard.amount())
+                + hard.format(hard.amount())
                 + " "
                 + hard.resource()
                 + cluster.map(name -> " on " + name).orElse("")
                 + " used by others, "
-                + hard.display(amount)
+                + hard.format(amount)
                 + " asked for";
     }
 
     /**
- * Removes the other placements' usage from a {@link #refusal}, so that the text stays the same when they change.
+ * Removes the other placements' usage from a {@link #rejectionMessage}, so that the text stays the same when they change.
  */
-    public static String withoutUse(String text) {
-        return USED.matcher(text).replaceAll("$1");
+    public static String stripUsage(String text) {
+        return USAGE_IN_MESSAGE.matcher(text).replaceAll("$1");
     }
 }

@@ -30,7 +30,7 @@ public record ResourceSelector(
         return apiVersion.equals(object.apiVersion())
                 && kind.equals(object.kind())
                 && name.map(object.name()::equals).orElse(true)
-                && labelSelector.map(s -> s.matches(labelsNamedBy(s, object))).orElse(true);
+                && labelSelector.map(selector -> selector.matches(labelsNamedBy(selector, object))).orElse(true);
     }
 
     /**

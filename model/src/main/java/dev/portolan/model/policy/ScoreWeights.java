@@ -19,12 +19,12 @@ public record ScoreWeights(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public ScoreWeights {
-        capacity = check("capacity", capacity);
-        latency = check("latency", latency);
-        storage = check("storage", storage);
-        stability = check("stability", stability);
-        cost = check("cost", cost);
-        carbon = check("carbon", carbon);
+        capacity = requireNonNegative("capacity", capacity);
+        latency = requireNonNegative("latency", latency);
+        storage = requireNonNegative("storage", storage);
+        stability = requireNonNegative("stability", stability);
+        cost = requireNonNegative("cost", cost);
+        carbon = requireNonNegative("carbon", carbon);
     }
 
     /**
@@ -38,7 +38,7 @@ public record ScoreWeights(
         this(capacity, latency, storage, stability, Optional.empty(), Optional.empty());
     }
 
-    private static Optional<Double> check(String name, Optional<Double> weight) {
+    private static Optional<Double> requireNonNegative(String name, Optional<Double> weight) {
         if (weight == null) {
             return Optional.empty();
         }

@@ -32,7 +32,7 @@ public record SpreadRule(String by, int minGroups, int maxGroups, int maxSkew) {
     }
 
     /** Returns how many of the available groups this rule allows. */
-    public int mostOf(int available) {
+    public int allowedGroups(int available) {
         return maxGroups == 0 ? available : Math.min(maxGroups, available);
     }
 }

@@ -45,7 +45,7 @@ public record Toleration(
     /**
  * Returns the time for which a matching taint is tolerated; empty for no limit.
  */
-    public Optional<Duration> limit() {
+    public Optional<Duration> duration() {
         return tolerationSeconds.map(
                 seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_SECONDS)));
     }

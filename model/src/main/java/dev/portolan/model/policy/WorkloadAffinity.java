@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param required the terms that a cluster must all satisfy
  * @param preferred the terms that raise a cluster's score by their weight
  */
-public record WorkloadAffinity(List<WorkloadTerm> required, List<Preference> preferred) {
+public record WorkloadAffinity(List<WorkloadAffinityTerm> required, List<Preference> preferred) {
     public static final WorkloadAffinity NONE = new WorkloadAffinity(List.of(), List.of());
 
     public WorkloadAffinity {
@@ -20,35 +20,35 @@ public record WorkloadAffinity(List<WorkloadTerm> required, List<Preference> pre
     }
 
     /**
- * A preferred term, with the fields of {@link WorkloadTerm} and a weight.
- * @param weight 1 to {@link #MOST}
+ * A preferred term, with the fields of {@link WorkloadAffinityTerm} and a weight.
+ * @param weight 1 to {@link #MAX_WEIGHT}
  */
     public record Preference(
             int weight,
             LabelSelector labelSelector,
             List<Namespace> namespaces,
             String topologyKey) {
-        public static final int MOST = 100;
+        public static final int MAX_WEIGHT = 100;
 
         public Preference {
-            if (weight < 1 || weight > MOST) {
+            if (weight < 1 || weight > MAX_WEIGHT) {
                 throw new IllegalArgumentException(
-                        "weight must be from 1 to " + MOST + ", but is " + weight);
+                        "weight must be from 1 to " + MAX_WEIGHT + ", but is " + weight);
             }
-            WorkloadTerm term = new WorkloadTerm(labelSelector, namespaces, topologyKey);
+            WorkloadAffinityTerm term = new WorkloadAffinityTerm(labelSelector, namespaces, topologyKey);
             namespaces = term.namespaces();
             topologyKey = term.topologyKey();
         }
 
-        public WorkloadTerm term() {
-            return new WorkloadTerm(labelSelector, namespaces, topologyKey);
+        public WorkloadAffinityTerm term() {
+            return new WorkloadAffinityTerm(labelSelector, namespaces, topologyKey);
         }
     }
 
     /**
  * Returns the required terms followed by the preferred terms.
  */
-    public Stream<WorkloadTerm> terms() {
+    public Stream<WorkloadAffinityTerm> terms() {
         return Stream.concat(required.stream(), preferred.stream().map(Preference::term));
     }
 }

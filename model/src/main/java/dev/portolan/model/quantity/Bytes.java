@@ -38,12 +38,12 @@ public record Bytes(long value) implements Comparable<Bytes> {
     @JsonValue
     @Override
     public String toString() {
-        long rest = value;
+        long scaled = value;
         int unit = 0;
-        while (rest != 0 && rest % 1024 == 0 && unit < UNITS.length - 1) {
-            rest /= 1024;
+        while (scaled != 0 && scaled % 1024 == 0 && unit < UNITS.length - 1) {
+            scaled /= 1024;
             unit++;
         }
-        return rest + UNITS[unit];
+        return scaled + UNITS[unit];
     }
 }

@@ -13,7 +13,7 @@ public final class Quantity {
     private static final Pattern SYNTAX =
             Pattern.compile(
                     "([+-]?(?:\\d+(?:\\.\\d*)?|\\.\\d+))(?:([eE][+-]?\\d{1,4})|(Ki|Mi|Gi|Ti|Pi|Ei|n|u|m|k|M|G|T|P|E))?");
-    private static final String BINARY = "KMGTPE";
+    private static final String PREFIX_LETTERS = "KMGTPE";
 
     /**
  * Bounds the parsing time, which is quadratic in the number of digits.
@@ -71,14 +71,14 @@ public final class Quantity {
 
     private static BigDecimal factor(String suffix) {
         if (suffix.length() == 2) {
-            return BigDecimal.TWO.pow(10 * (BINARY.indexOf(suffix.charAt(0)) + 1));
+            return BigDecimal.TWO.pow(10 * (PREFIX_LETTERS.indexOf(suffix.charAt(0)) + 1));
         }
         return switch (suffix) {
             case "n" -> BigDecimal.ONE.movePointLeft(9);
             case "u" -> BigDecimal.ONE.movePointLeft(6);
             case "m" -> BigDecimal.ONE.movePointLeft(3);
             case "k" -> BigDecimal.ONE.movePointRight(3);
-            default -> BigDecimal.ONE.movePointRight(3 * (BINARY.indexOf(suffix.charAt(0)) + 1));
+            default -> BigDecimal.ONE.movePointRight(3 * (PREFIX_LETTERS.indexOf(suffix.charAt(0)) + 1));
         };
     }
 }

@@ -24,9 +24,9 @@ public record ResourceVector(
             new ResourceVector(Millicores.ZERO, Bytes.ZERO, Bytes.ZERO, 0, Map.of());
 
     public ResourceVector {
-        Map<String, Long> kept = new TreeMap<>(extended);
-        kept.values().removeIf(amount -> amount == 0);
-        extended = Map.copyOf(kept);
+        Map<String, Long> nonZero = new TreeMap<>(extended);
+        nonZero.values().removeIf(amount -> amount == 0);
+        extended = Map.copyOf(nonZero);
     }
 
     /**
@@ -41,13 +41,13 @@ public record ResourceVector(
  * @throws IllegalArgumentException if an amount is not a quantity; the message names the resource
  */
     @JsonCreator
-    public static ResourceVector parse(Map<String, String> list) {
+    public static ResourceVector parse(Map<String, String> resourceList) {
         Millicores cpu = Millicores.ZERO;
         Bytes memory = Bytes.ZERO;
         Bytes ephemeral = Bytes.ZERO;
         long pods = 0;
         Map<String, Long> extended = new TreeMap<>();
-        for (Map.Entry<String, String> entry : list.entrySet()) {
+        for (Map.Entry<String, String> entry : resourceList.entrySet()) {
             try {
                 switch (entry.getKey()) {
                     case "cpu" -> cpu = Millicores.parse(entry.getValue());
@@ -67,22 +67,22 @@ public record ResourceVector(
  * Returns the Kubernetes resource list, without zero amounts.
  */
     @JsonValue
-    public Map<String, String> toList() {
-        Map<String, String> list = new LinkedHashMap<>();
+    public Map<String, String> toResourceList() {
+        Map<String, String> resourceList = new LinkedHashMap<>();
         if (cpu.value() != 0) {
-            list.put("cpu", cpu.toString());
+            resourceList.put("cpu", cpu.toString());
         }
         if (memory.value() != 0) {
-            list.put("memory", memory.toString());
+            resourceList.put("memory", memory.toString());
         }
         if (ephemeralStorage.value() != 0) {
-            list.put("ephemeral-storage", ephemeralStorage.toString());
+            resourceList.put("ephemeral-storage", ephemeralStorage.toString());
         }
         if (pods != 0) {
-            list.put("pods", Long.toString(pods));
+            resourceList.put("pods", Long.toString(pods));
         }
-        new TreeMap<>(extended).forEach((name, amount) -> list.put(name, Long.toString(amount)));
-        return list;
+        new TreeMap<>(extended).forEach((name, amount) -> resourceList.put(name, Long.toString(amount)));
+        return resourceList;
     }
 
     public ResourceVector plus(ResourceVector other) {
@@ -140,29 +140,29 @@ public record ResourceVector(
  * Returns true if this vector has enough of every resource that {@code request} needs.
  */
     public boolean covers(ResourceVector request) {
-        return request.firstBeyond(this).isEmpty();
+        return request.firstInsufficientResource(this).isEmpty();
     }
 
     /**
  * Returns the name of the first resource of which this request needs more than is available; an empty string if it fits.
  */
-    public String firstBeyond(ResourceVector offer) {
-        if (cpu.value() > 0 && cpu.value() > offer.cpu.value()) {
+    public String firstInsufficientResource(ResourceVector available) {
+        if (cpu.value() > 0 && cpu.value() > available.cpu.value()) {
             return "cpu";
         }
-        if (memory.value() > 0 && memory.value() > offer.memory.value()) {
+        if (memory.value() > 0 && memory.value() > available.memory.value()) {
             return "memory";
         }
-        if (pods > 0 && pods > offer.pods) {
+        if (pods > 0 && pods > available.pods) {
             return "pods";
         }
         if (ephemeralStorage.value() > 0
-                && ephemeralStorage.value() > offer.ephemeralStorage.value()) {
+                && ephemeralStorage.value() > available.ephemeralStorage.value()) {
             return "ephemeral-storage";
         }
         for (Map.Entry<String, Long> entry : new TreeMap<>(extended).entrySet()) {
             if (entry.getValue() > 0
-                    && entry.getValue() > offer.extended.getOrDefault(entry.getKey(), 0L)) {
+                    && entry.getValue() > available.extended.getOrDefault(entry.getKey(), 0L)) {
                 return entry.getKey();
             }
         }
@@ -172,17 +172,17 @@ public record ResourceVector(
     /**
  * Returns the number of times that {@code request} fits, up to {@link Integer#MAX_VALUE}. Resources that are not requested are ignored.
  */
-    public int fits(ResourceVector request) {
+    public int fitCount(ResourceVector request) {
         long count = Integer.MAX_VALUE;
-        count = Math.min(count, times(cpu.value(), request.cpu.value()));
-        count = Math.min(count, times(memory.value(), request.memory.value()));
-        count = Math.min(count, times(ephemeralStorage.value(), request.ephemeralStorage.value()));
-        count = Math.min(count, times(pods, request.pods));
+        count = Math.min(count, quotient(cpu.value(), request.cpu.value()));
+        count = Math.min(count, quotient(memory.value(), request.memory.value()));
+        count = Math.min(count, quotient(ephemeralStorage.value(), request.ephemeralStorage.value()));
+        count = Math.min(count, quotient(pods, request.pods));
         for (Map.Entry<String, Long> entry : request.extended.entrySet()) {
             count =
                     Math.min(
                             count,
-                            times(extended.getOrDefault(entry.getKey(), 0L), entry.getValue()));
+                            quotient(extended.getOrDefault(entry.getKey(), 0L), entry.getValue()));
         }
         return (int) count;
     }
@@ -212,11 +212,11 @@ public record ResourceVector(
         };
     }
 
-    private static long times(long have, long each) {
-        if (each <= 0) {
+    private static long quotient(long available, long requested) {
+        if (requested <= 0) {
             return Integer.MAX_VALUE;
         }
-        return Math.max(0, have / each);
+        return Math.max(0, available / requested);
     }
 
     private ResourceVector combine(ResourceVector other, LongBinaryOperator operator) {

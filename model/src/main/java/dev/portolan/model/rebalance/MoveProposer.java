@@ -15,5 +15,5 @@ public interface MoveProposer {
  * Returns the worthwhile moves within a budget.
  * @param requests the workloads that may move, with their current placements
  */
-    Proposal propose(FleetView view, List<PlacementRequest> requests, Budget budget, Instant now);
+    RebalanceProposal propose(FleetView view, List<PlacementRequest> requests, RebalanceBudget budget, Instant now);
 }

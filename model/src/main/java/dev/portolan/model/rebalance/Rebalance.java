@@ -25,20 +25,20 @@ public record Rebalance(String name, Spec spec, Status status) {
  * @param every the delay between the end of one run and the start of the next; empty to run once
  */
     public record Spec(int replicas, int waves, Optional<Duration> every) {
-        private static final int REPLICAS = 10;
-        private static final int WAVES = 100;
-        private static final Duration SHORTEST = Duration.ofMinutes(1);
+        private static final int DEFAULT_REPLICAS = 10;
+        private static final int DEFAULT_WAVES = 100;
+        private static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
 
         public Spec {
-            replicas = replicas == 0 ? REPLICAS : replicas;
-            waves = waves == 0 ? WAVES : waves;
+            replicas = replicas == 0 ? DEFAULT_REPLICAS : replicas;
+            waves = waves == 0 ? DEFAULT_WAVES : waves;
             every = every == null ? Optional.empty() : every;
-            if (every.filter(pause -> pause.compareTo(SHORTEST) < 0).isPresent()) {
+            if (every.filter(interval -> interval.compareTo(MIN_INTERVAL) < 0).isPresent()) {
                 throw new IllegalArgumentException(
                         "every must be at least one minute (PT1M), not " + every.get());
             }
             // The constructor validates both limits.
-            var _ = new Budget(replicas, waves);
+            var _ = new RebalanceBudget(replicas, waves);
         }
     }
 

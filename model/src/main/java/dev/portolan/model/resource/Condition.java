@@ -17,9 +17,9 @@ import java.util.List;
 public record Condition(
         String type, String status, String reason, String message, Instant lastTransitionTime) {
     public static Condition of(
-            String type, boolean holds, String reason, String message, Instant now) {
+            String type, boolean isTrue, String reason, String message, Instant now) {
         return new Condition(
-                type, holds ? "True" : "False", reason, MessageText.abbreviate(message), now);
+                type, isTrue ? "True" : "False", reason, MessageText.abbreviate(message), now);
     }
 
     @JsonIgnore
@@ -32,15 +32,15 @@ public record Condition(
  */
     public List<Condition> mergeInto(List<Condition> conditions) {
         List<Condition> merged = new ArrayList<>();
-        Condition mine = this;
+        Condition updated = this;
         for (Condition condition : conditions) {
             if (!condition.type().equals(type)) {
                 merged.add(condition);
             } else if (condition.status().equals(status)) {
-                mine = new Condition(type, status, reason, message, condition.lastTransitionTime());
+                updated = new Condition(type, status, reason, message, condition.lastTransitionTime());
             }
         }
-        merged.add(mine);
+        merged.add(updated);
         return List.copyOf(merged);
     }
 }

@@ -31,8 +31,8 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
  */
     private static final long TREE_BYTES_PER_VALUE = 80;
 
-    /** The cached last result of {@link #as}; volatile for safe publication. */
-    private volatile @Nullable WeakReference<Object> reading;
+    /** The cached last result of {@link #decodeCached}; volatile for safe publication. */
+    private volatile @Nullable WeakReference<Object> decodedCache;
 
     /**
  * Returns a document backed by a deep copy of {@code node}.
@@ -45,7 +45,7 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
  * Wraps {@code node} without copying it. The caller must not use the node afterwards.
  */
     @JsonCreator
-    public static Document owning(ObjectNode node) {
+    public static Document wrap(ObjectNode node) {
         return new TreeDocument(node);
     }
 
@@ -211,7 +211,7 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         try {
             return Json.read(at(path), type);
         } catch (DocumentException e) {
-            throw e.below(String.join(".", path));
+            throw e.withPathPrefix(String.join(".", path));
         }
     }
 
@@ -219,15 +219,15 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
  * Decodes the whole document and caches the result in a weak reference, so that the many readers of one stored object share it.
  * @param reader a deterministic decoder that returns an immutable value
  */
-    public <T> T as(Class<T> type, Function<Document, T> reader) {
-        WeakReference<Object> known = reading;
-        Object value = known == null ? null : known.get();
+    public <T> T decodeCached(Class<T> type, Function<Document, T> reader) {
+        WeakReference<Object> cached = decodedCache;
+        Object value = cached == null ? null : cached.get();
         if (type.isInstance(value)) {
             return type.cast(value);
         }
-        T made = reader.apply(this);
-        reading = new WeakReference<>(made);
-        return made;
+        T decoded = reader.apply(this);
+        decodedCache = new WeakReference<>(decoded);
+        return decoded;
     }
 
     /**
@@ -249,10 +249,10 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
 
     /** Returns the approximate memory of the document as a parsed tree, without parsing it. */
     public long treeBytes() {
-        return weight() + TREE_BYTES_PER_VALUE * values();
+        return weight() + TREE_BYTES_PER_VALUE * valueCount();
     }
 
-    abstract int values();
+    abstract int valueCount();
 
     /**
  * Returns true if both documents have the same content. Unlike {@link #equals}, it compares numbers by value, so 1 equals 1.0.
@@ -268,11 +268,11 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return new String(toBytes(), StandardCharsets.UTF_8);
     }
 
-    private static int compare(JsonNode one, JsonNode other) {
-        if (one.isNumber() && other.isNumber()) {
-            return one.decimalValue().compareTo(other.decimalValue());
+    private static int compare(JsonNode left, JsonNode right) {
+        if (left.isNumber() && right.isNumber()) {
+            return left.decimalValue().compareTo(right.decimalValue());
         }
-        return one.equals(other) ? 0 : 1;
+        return left.equals(right) ? 0 : 1;
     }
 
     /**

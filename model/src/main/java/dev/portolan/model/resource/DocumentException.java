@@ -31,13 +31,13 @@ public final class DocumentException extends RuntimeException {
     /**
  * Returns the exception with {@code parent} prepended to the field's path.
  */
-    DocumentException below(String parent) {
+    DocumentException withPathPrefix(String parent) {
         if (parent.isEmpty()) {
             return this;
         }
-        DocumentException whole =
+        DocumentException prefixed =
                 new DocumentException(field.isEmpty() ? parent : parent + "." + field, problem);
-        whole.initCause(this);
-        return whole;
+        prefixed.initCause(this);
+        return prefixed;
     }
 }

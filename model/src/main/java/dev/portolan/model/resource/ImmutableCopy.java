@@ -14,17 +14,17 @@ import java.util.Set;
  */
 public final class ImmutableCopy {
     /** Up to this size the JDK's collections are harmless, and smaller. */
-    private static final int SMALL = 32;
+    private static final int MAX_JDK_COPY_SIZE = 32;
 
     private ImmutableCopy() {}
 
     /** Copies a map without null keys or values. The order is unspecified. */
     public static <K, V> Map<K, V> of(Map<K, V> map) {
-        return map.size() <= SMALL ? Map.copyOf(map) : ImmutableMap.copyOf(map);
+        return map.size() <= MAX_JDK_COPY_SIZE ? Map.copyOf(map) : ImmutableMap.copyOf(map);
     }
 
     /** Copies a set without null. The order is unspecified. */
     public static <E> Set<E> of(Set<E> set) {
-        return set.size() <= SMALL ? Set.copyOf(set) : ImmutableSet.copyOf(set);
+        return set.size() <= MAX_JDK_COPY_SIZE ? Set.copyOf(set) : ImmutableSet.copyOf(set);
     }
 }

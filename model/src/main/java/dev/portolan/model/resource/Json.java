@@ -55,7 +55,7 @@ public final class Json {
  * Encodes a value as a document.
  */
     public static Document document(Object value) {
-        return Document.owning(tree(value));
+        return Document.wrap(tree(value));
     }
 
     /**
@@ -94,19 +94,19 @@ public final class Json {
     /**
  * A Jackson call whose exceptions are translated to {@link DocumentException}.
  */
-    private interface Reading<T> {
+    private interface Decoder<T> {
         @Nullable T read() throws IOException;
     }
 
-    private static <T> T read(Class<T> type, Reading<T> reading) {
+    private static <T> T read(Class<T> type, Decoder<T> decoder) {
         try {
-            T value = reading.read();
+            T value = decoder.read();
             if (value == null) {
                 throw new DocumentException("", "is null, not a " + type.getSimpleName());
             }
             return value;
         } catch (JsonMappingException e) {
-            throw new DocumentException(path(e), cause(e));
+            throw new DocumentException(fieldPath(e), problemMessage(e));
         } catch (JsonProcessingException e) {
             throw new DocumentException("", e.getOriginalMessage());
         } catch (IOException e) {
@@ -150,7 +150,7 @@ public final class Json {
         }
     }
 
-    private static String path(JsonMappingException e) {
+    private static String fieldPath(JsonMappingException e) {
         return e.getPath().stream()
                 .map(step ->
                         step.getFieldName() != null
@@ -160,7 +160,7 @@ public final class Json {
                 .replace(".[", "[");
     }
 
-    private static String cause(JsonMappingException e) {
+    private static String problemMessage(JsonMappingException e) {
         Throwable cause = e.getCause();
         return cause instanceof IllegalArgumentException && cause.getMessage() != null
                 ? cause.getMessage()

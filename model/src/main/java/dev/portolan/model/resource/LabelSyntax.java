@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
  * The syntax of Kubernetes label keys and values. Annotation keys have the same syntax; annotation values are unrestricted.
  */
 public final class LabelSyntax {
-    private static final int LONGEST_PREFIX = 253;
-    private static final int LONGEST_KEY = LONGEST_PREFIX + 1 + 63;
+    private static final int MAX_PREFIX_LENGTH = 253;
+    private static final int MAX_KEY_LENGTH = MAX_PREFIX_LENGTH + 1 + 63;
     private static final Pattern KEY =
             Pattern.compile(
                     "([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?"
@@ -22,8 +22,8 @@ public final class LabelSyntax {
  */
     public static boolean isKey(String key) {
         // Check the length first, because the pattern recurses once for every dot.
-        return key.length() <= LONGEST_KEY
-                && key.indexOf('/') <= LONGEST_PREFIX
+        return key.length() <= MAX_KEY_LENGTH
+                && key.indexOf('/') <= MAX_PREFIX_LENGTH
                 && KEY.matcher(key).matches();
     }
 

@@ -14,7 +14,7 @@ final class PackedDocument extends Document {
     private final byte[] json;
     private final long weight;
     private final int fingerprint;
-    private final int values;
+    private final int valueCount;
 
     /**
  * The cached tree. Volatile for safe publication, because tree nodes have non-final fields.
@@ -22,18 +22,18 @@ final class PackedDocument extends Document {
     private volatile @Nullable WeakReference<ObjectNode> tree;
 
     PackedDocument(byte[] json) {
-        Outline outline = Outline.of(json);
+        JsonSummary summary = JsonSummary.of(json);
         this.json = json;
-        this.values = outline.values();
-        this.weight = outline.weight();
-        this.fingerprint = outline.fingerprint();
+        this.valueCount = summary.valueCount();
+        this.weight = summary.weight();
+        this.fingerprint = summary.fingerprint();
     }
 
     @Override
     ObjectNode root() {
-        ObjectNode known = known();
-        if (known != null) {
-            return known;
+        ObjectNode cached = cachedTree();
+        if (cached != null) {
+            return cached;
         }
         ObjectNode parsed = Json.readObject(json);
         tree = new WeakReference<>(parsed);
@@ -45,13 +45,13 @@ final class PackedDocument extends Document {
  */
     @Override
     public <T> T read(Class<T> type, String... path) {
-        return path.length == 0 && known() == null ? Json.read(json, type) : super.read(type, path);
+        return path.length == 0 && cachedTree() == null ? Json.read(json, type) : super.read(type, path);
     }
 
     @Override
     public ObjectNode mutableCopy() {
-        ObjectNode known = known();
-        return known == null ? Json.readObject(json) : known.deepCopy();
+        ObjectNode cached = cachedTree();
+        return cached == null ? Json.readObject(json) : cached.deepCopy();
     }
 
     @Override
@@ -65,8 +65,8 @@ final class PackedDocument extends Document {
     }
 
     @Override
-    int values() {
-        return values;
+    int valueCount() {
+        return valueCount;
     }
 
     @Override
@@ -97,7 +97,7 @@ final class PackedDocument extends Document {
                 && (fingerprint != packed.fingerprint || weight != packed.weight);
     }
 
-    private @Nullable ObjectNode known() {
+    private @Nullable ObjectNode cachedTree() {
         WeakReference<ObjectNode> reference = tree;
         return reference == null ? null : reference.get();
     }

@@ -18,13 +18,13 @@ public interface ResourceStore {
  * Returns an object, if it exists.
  * @throws StoreException if the read cannot be served at that consistency level
  */
-    Optional<StoredObject> get(ResourceKey key, ReadLevel level);
+    Optional<StoredObject> get(ResourceKey key, ReadConsistency level);
 
     /**
  * Lists the objects of a type in one namespace or, for {@link Namespace#NONE}, in all.
  * @throws StoreException if the read cannot be served at that consistency level
  */
-    ResourceList list(ResourceType type, Namespace namespace, ReadLevel level);
+    ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level);
 
     /**
  * Lists the objects as of a past revision.
@@ -44,7 +44,7 @@ public interface ResourceStore {
         try {
             get(
                     new ResourceKey(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "any"),
-                    ReadLevel.LINEARIZABLE);
+                    ReadConsistency.LINEARIZABLE);
             return true;
         } catch (StoreException e) {
             return e.reason() != StoreException.Reason.UNAVAILABLE;

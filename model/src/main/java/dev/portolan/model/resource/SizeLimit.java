@@ -31,6 +31,6 @@ public final class SizeLimit {
                 field,
                 TreeDocument.weight(node),
                 maxBytes,
-                "bytes (its text, plus " + Outline.PER_VALUE + " for each value)");
+                "bytes (its text, plus " + JsonSummary.WEIGHT_PER_VALUE + " for each value)");
     }
 }

@@ -34,14 +34,14 @@ final class TreeDocument extends Document {
     }
 
     @Override
-    int values() {
-        return values(root);
+    int valueCount() {
+        return countValues(root);
     }
 
-    private static int values(JsonNode node) {
+    private static int countValues(JsonNode node) {
         int count = 1;
         for (JsonNode child : node) {
-            count += values(child);
+            count += countValues(child);
         }
         return count;
     }
@@ -60,7 +60,7 @@ final class TreeDocument extends Document {
     }
 
     static long weight(JsonNode node) {
-        long weight = Outline.PER_VALUE;
+        long weight = JsonSummary.WEIGHT_PER_VALUE;
         if (node.isTextual()) {
             weight += node.textValue().length();
         } else if (node.isObject()) {

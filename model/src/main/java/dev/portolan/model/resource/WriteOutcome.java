@@ -21,7 +21,7 @@ public sealed interface WriteOutcome {
         /**
  * Returns the object of a transaction that had exactly one write.
  */
-        public StoredObject only() {
+        public StoredObject singleObject() {
             if (objects.size() != 1) {
                 throw new IllegalStateException("expected one object, found " + objects.size());
             }

@@ -24,28 +24,28 @@ public final class ExportConflicts {
     /**
  * One member cluster's export of the service.
  * @param since the creation time of the export
- * @param seen the revision at which the federation first saw the service in that member; breaks ties between equally old exports
+ * @param firstSeen the revision at which the federation first saw the service in that member; breaks ties between equally old exports
  */
-    public record Export(Instant since, Revision seen, MemberService.Spec spec) {
+    public record Export(Instant since, Revision firstSeen, MemberService.Spec spec) {
         /**
  * Returns a member's export of a service; empty if the service is not exported or has no addresses. A ServiceExport in the control cluster applies to all members, and one in a member applies only there.
- * @param everywhere the creation time of the control cluster's ServiceExport, if there is one
+ * @param federationExportTime the creation time of the control cluster's ServiceExport, if there is one
  */
         public static Optional<Export> of(
-                Optional<Instant> everywhere, Revision seen, MemberService.Spec spec) {
+                Optional<Instant> federationExportTime, Revision firstSeen, MemberService.Spec spec) {
             return spec.hasAddresses()
-                    ? age(everywhere, spec.exportedAt()).map(since -> new Export(since, seen, spec))
+                    ? earliestExportTime(federationExportTime, spec.exportedAt()).map(since -> new Export(since, firstSeen, spec))
                     : Optional.empty();
         }
 
         /**
  * Returns the earlier creation time of the control cluster's and the member's ServiceExport; empty if neither exists.
  */
-        public static Optional<Instant> age(Optional<Instant> everywhere, Optional<Instant> own) {
-            if (everywhere.isEmpty() || own.isEmpty()) {
-                return everywhere.isEmpty() ? own : everywhere;
+        public static Optional<Instant> earliestExportTime(Optional<Instant> federationExportTime, Optional<Instant> memberExportTime) {
+            if (federationExportTime.isEmpty() || memberExportTime.isEmpty()) {
+                return federationExportTime.isEmpty() ? memberExportTime : federationExportTime;
             }
-            return everywhere.get().isAfter(own.get()) ? own : everywhere;
+            return federationExportTime.get().isAfter(memberExportTime.get()) ? memberExportTime : federationExportTime;
         }
 
         public ClusterName cluster() {
@@ -109,7 +109,7 @@ public final class ExportConflicts {
  */
         public boolean excludes(ClusterName cluster) {
             return conflicts.stream()
-                    .anyMatch(c -> c.field() == Field.TYPE && c.cluster().equals(cluster));
+                    .anyMatch(conflict -> conflict.field() == Field.TYPE && conflict.cluster().equals(cluster));
         }
 
         /**
@@ -120,13 +120,13 @@ public final class ExportConflicts {
          * @param exported all ports of the exporter's Service
          */
         public Optional<ServicePort> backingPort(ServicePort imported, List<ServicePort> exported) {
-            return imported.namesakeIn(exported)
+            return imported.findSameName(exported)
                     .or(() ->
                             exported.stream()
-                                    .filter(imported::hasNumberOf)
-                                    .filter(port -> port.namesakeIn(ports).isEmpty())
+                                    .filter(imported::hasSameNumberAndProtocol)
+                                    .filter(port -> port.findSameName(ports).isEmpty())
                                     .findFirst())
-                    .filter(imported::hasNumberOf);
+                    .filter(imported::hasSameNumberAndProtocol);
         }
 
         /** Returns true if an exporter has ports, but none of them backs a port of the import. */
@@ -148,7 +148,7 @@ public final class ExportConflicts {
                 exports.stream()
                         .sorted(
                                 Comparator.comparing(Export::since)
-                                        .thenComparing(Export::seen)
+                                        .thenComparing(Export::firstSeen)
                                         .thenComparing(Export::cluster))
                         .toList();
         Export oldest = byAge.getFirst();
@@ -177,7 +177,7 @@ public final class ExportConflicts {
  */
     private static void mergePorts(Export export, List<ServicePort> merged) {
         for (ServicePort port : export.spec().ports()) {
-            if (port.namesakeIn(merged).isEmpty() && merged.stream().noneMatch(port::hasNumberOf)) {
+            if (port.findSameName(merged).isEmpty() && merged.stream().noneMatch(port::hasSameNumberAndProtocol)) {
                 merged.add(port);
             }
         }
@@ -188,13 +188,13 @@ public final class ExportConflicts {
             Field field, String label, Function<MemberService.Spec, Object> value) {}
 
     private static List<Conflict> differences(Export export, Export oldest) {
-        boolean bothSticky =
+        boolean bothHaveAffinity =
                 affinitySeconds(export.spec()).isPresent()
                         && affinitySeconds(oldest.spec()).isPresent();
         return Stream.of(
                         new Property(Field.PORTS, "the ports are", ExportConflicts::ports),
                         new Property(
-                                bothSticky ? Field.SESSION_AFFINITY_CONFIG : Field.SESSION_AFFINITY,
+                                bothHaveAffinity ? Field.SESSION_AFFINITY_CONFIG : Field.SESSION_AFFINITY,
                                 "the session affinity is",
                                 ExportConflicts::affinity),
                         new Property(
@@ -281,10 +281,10 @@ public final class ExportConflicts {
     }
 
     private static List<String> ports(MemberService.Spec spec) {
-        return spec.ports().stream().map(ExportConflicts::text).sorted().toList();
+        return spec.ports().stream().map(ExportConflicts::formatPort).sorted().toList();
     }
 
-    private static String text(ServicePort port) {
+    private static String formatPort(ServicePort port) {
         return "%s %d/%s %s"
                 .formatted(port.name(), port.port(), port.protocol(), port.appProtocol())
                 .strip();

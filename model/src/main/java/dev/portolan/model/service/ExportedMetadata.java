@@ -18,7 +18,7 @@ import java.util.function.BiPredicate;
 public record ExportedMetadata(Map<String, String> labels, Map<String, String> annotations) {
     public static final ExportedMetadata NONE = new ExportedMetadata(Map.of(), Map.of());
 
-    private static final String OWN_DOMAIN = "portolan.dev/";
+    private static final String RESERVED_PREFIX = "portolan.dev/";
 
     /**
  * Limits each map, because every entry is copied into every member's report and every import.
@@ -38,38 +38,38 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
      */
     public static ExportedMetadata of(Document export) {
         return new ExportedMetadata(
-                kept(labels(export), (key, value) -> isKey(key) && LabelSyntax.isValue(value)),
-                kept(
+                filter(labels(export), (key, value) -> isAllowedKey(key) && LabelSyntax.isValue(value)),
+                filter(
                         annotations(export),
-                        (key, value) -> isKey(key) && value.length() <= MAX_VALUE_CHARACTERS));
+                        (key, value) -> isAllowedKey(key) && value.length() <= MAX_VALUE_CHARACTERS));
     }
 
     /**
  * Describes the labels and annotations that {@link #of} drops, for a status message.
  */
-    public static List<String> leftOut(Document export) {
-        List<String> leftOut = new ArrayList<>();
+    public static List<String> rejectedEntries(Document export) {
+        List<String> rejected = new ArrayList<>();
         for (String field : List.of("exportedLabels", "exportedAnnotations")) {
             if (export.at("spec", field).size() > MAX_ENTRIES) {
-                leftOut.add(field + " with more than " + MAX_ENTRIES + " entries");
+                rejected.add(field + " with more than " + MAX_ENTRIES + " entries");
             }
         }
-        ExportedMetadata kept = of(export);
+        ExportedMetadata accepted = of(export);
         new TreeMap<>(labels(export))
                 .forEach((key, value) -> {
-                    if (!kept.labels.containsKey(key)) {
-                        leftOut.add("label " + key + "=" + value);
+                    if (!accepted.labels.containsKey(key)) {
+                        rejected.add("label " + key + "=" + value);
                     }
                 });
         new TreeMap<>(annotations(export))
                 .keySet().stream()
-                        .filter(key -> !kept.annotations.containsKey(key))
-                        .forEach(key -> leftOut.add("annotation " + key));
-        return leftOut;
+                        .filter(key -> !accepted.annotations.containsKey(key))
+                        .forEach(key -> rejected.add("annotation " + key));
+        return rejected;
     }
 
-    private static boolean isKey(String key) {
-        return !key.startsWith(OWN_DOMAIN) && LabelSyntax.isKey(key);
+    private static boolean isAllowedKey(String key) {
+        return !key.startsWith(RESERVED_PREFIX) && LabelSyntax.isKey(key);
     }
 
     private static Map<String, String> labels(Document export) {
@@ -86,24 +86,24 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
                 : export.textMap("spec", field);
     }
 
-    private static Map<String, String> kept(
-            Map<String, String> all, BiPredicate<String, String> isKept) {
-        Map<String, String> kept = new HashMap<>(all);
-        kept.entrySet().removeIf(entry -> !isKept.test(entry.getKey(), entry.getValue()));
-        return kept;
+    private static Map<String, String> filter(
+            Map<String, String> entries, BiPredicate<String, String> predicate) {
+        Map<String, String> accepted = new HashMap<>(entries);
+        accepted.entrySet().removeIf(entry -> !predicate.test(entry.getKey(), entry.getValue()));
+        return accepted;
     }
 
     /**
  * Returns the union of both. This instance wins if a key occurs in both.
  */
-    public ExportedMetadata and(ExportedMetadata others) {
+    public ExportedMetadata mergedWith(ExportedMetadata others) {
         return new ExportedMetadata(
                 merged(labels, others.labels), merged(annotations, others.annotations));
     }
 
-    private static Map<String, String> merged(Map<String, String> first, Map<String, String> more) {
-        Map<String, String> all = new HashMap<>(more);
-        all.putAll(first);
-        return all;
+    private static Map<String, String> merged(Map<String, String> preferred, Map<String, String> fallback) {
+        Map<String, String> result = new HashMap<>(fallback);
+        result.putAll(preferred);
+        return result;
     }
 }

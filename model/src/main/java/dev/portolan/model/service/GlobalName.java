@@ -45,8 +45,8 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
     /**
  * A client's location from a GeoIP database. The codes are in upper case, or empty if unknown.
  */
-    public record Place(String country, String continent) {
-        public static final Place UNKNOWN = new Place("", "");
+    public record GeoLocation(String country, String continent) {
+        public static final GeoLocation UNKNOWN = new GeoLocation("", "");
     }
 
     /**
@@ -90,7 +90,7 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
                     .toList();
         }
 
-        private boolean isForPlaces() {
+        private boolean hasGeoTargets() {
             return !countries.isEmpty() || !continents.isEmpty();
         }
     }
@@ -109,8 +109,8 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
                         "(?=.{1,253}$)([a-z0-9_]([a-z0-9-]{0,61}[a-z0-9])?\\.)+"
                                 + "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
         private static final int MAX_MEMBERS = 256;
-        private static final int TTL = 30;
-        private static final int LONGEST_TTL = 86_400;
+        private static final int DEFAULT_TTL_SECONDS = 30;
+        private static final int MAX_TTL_SECONDS = 86_400;
 
         public Spec {
             hostname = DnsEndpoint.canonicalName(hostname == null ? "" : hostname);
@@ -132,15 +132,15 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
                 throw new IllegalArgumentException(
                         "the strategy Failover needs members, in priority order");
             }
-            if (strategy == Strategy.Geo && members.stream().noneMatch(Member::isForPlaces)) {
+            if (strategy == Strategy.Geo && members.stream().noneMatch(Member::hasGeoTargets)) {
                 throw new IllegalArgumentException(
                         "the strategy Geo needs at least one member with countries or continents");
             }
-            if (ttl < 0 || ttl > LONGEST_TTL) {
+            if (ttl < 0 || ttl > MAX_TTL_SECONDS) {
                 throw new IllegalArgumentException(
-                        "ttl must be from 0 to " + LONGEST_TTL + " seconds, not " + ttl);
+                        "ttl must be from 0 to " + MAX_TTL_SECONDS + " seconds, not " + ttl);
             }
-            ttl = ttl == 0 ? TTL : ttl;
+            ttl = ttl == 0 ? DEFAULT_TTL_SECONDS : ttl;
         }
     }
 
@@ -149,10 +149,10 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
  * @throws dev.portolan.model.resource.DocumentException if a field is invalid
  */
     public static GlobalName read(Document document) {
-        return document.as(GlobalName.class, GlobalName::of);
+        return document.decodeCached(GlobalName.class, GlobalName::decode);
     }
 
-    private static GlobalName of(Document document) {
+    private static GlobalName decode(Document document) {
         return new GlobalName(
                 document.namespace(), document.name(), document.read(Spec.class, "spec"));
     }

@@ -41,7 +41,7 @@ public record MemberService(Namespace namespace, Spec spec) {
             List<String> clusterIps,
             List<String> importIps,
             List<String> gatewayAddresses,
-            List<Endpoint> endpoints,
+            List<ServiceEndpoint> endpoints,
             String answer,
             Map<String, String> labels,
             List<ServicePort> targetPorts,
@@ -80,7 +80,7 @@ public record MemberService(Namespace namespace, Spec spec) {
                 List<String> clusterIps,
                 List<String> importIps,
                 List<String> gatewayAddresses,
-                List<Endpoint> endpoints,
+                List<ServiceEndpoint> endpoints,
                 String answer,
                 Map<String, String> labels) {
             this(
@@ -104,7 +104,7 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false);
         }
 
-        public Spec servingSince(Optional<Instant> since) {
+        public Spec withServingSince(Optional<Instant> since) {
             return new Spec(
                     service,
                     cluster,
@@ -141,7 +141,7 @@ public record MemberService(Namespace namespace, Spec spec) {
  * Returns the number of ready endpoints.
  */
         public int readyEndpoints() {
-            return (int) endpoints.stream().filter(Endpoint::ready).count();
+            return (int) endpoints.stream().filter(ServiceEndpoint::ready).count();
         }
     }
 
@@ -150,7 +150,7 @@ public record MemberService(Namespace namespace, Spec spec) {
  * @throws dev.portolan.model.resource.DocumentException if a field is invalid
  */
     public static MemberService read(Document document) {
-        return document.as(
+        return document.decodeCached(
                 MemberService.class,
                 stored -> new MemberService(stored.namespace(), stored.read(Spec.class, "spec")));
     }

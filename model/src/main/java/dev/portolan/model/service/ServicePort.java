@@ -21,12 +21,12 @@ public record ServicePort(String name, String protocol, int port, String appProt
         this(name, protocol, port, "");
     }
 
-    public boolean hasNumberOf(ServicePort other) {
+    public boolean hasSameNumberAndProtocol(ServicePort other) {
         return port == other.port && protocol.equals(other.protocol);
     }
 
     /** Returns the port among {@code ports} that has this port's name. */
-    public Optional<ServicePort> namesakeIn(List<ServicePort> ports) {
+    public Optional<ServicePort> findSameName(List<ServicePort> ports) {
         return ports.stream().filter(other -> other.name.equals(name)).findFirst();
     }
 }

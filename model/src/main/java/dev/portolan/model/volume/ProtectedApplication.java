@@ -118,7 +118,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                 document.namespace(), document.name(), document.read(Spec.class, "spec"), status);
     }
 
-    public GroupName group(Group group) {
+    public GroupName groupName(Group group) {
         return new GroupName(namespace, name, group.name());
     }
 

@@ -30,7 +30,7 @@ public record ReplicationPolicy(String name, Spec spec) {
             Map<String, String> storageClassMap) {
         public Spec {
             rpo = rpo == null ? "5m" : rpo;
-            Durations.parse(rpo);
+            DurationParser.parse(rpo);
             replicas = replicas == 0 ? 1 : replicas;
             if (replicas < 1) {
                 throw new IllegalArgumentException(
@@ -46,7 +46,7 @@ public record ReplicationPolicy(String name, Spec spec) {
         }
 
         public Duration rpoDuration() {
-            return Durations.parse(rpo);
+            return DurationParser.parse(rpo);
         }
     }
 
@@ -57,11 +57,11 @@ public record ReplicationPolicy(String name, Spec spec) {
     public record Fencing(String leaseTtl) {
         public Fencing {
             leaseTtl = leaseTtl == null ? "30s" : leaseTtl;
-            Durations.parse(leaseTtl);
+            DurationParser.parse(leaseTtl);
         }
 
         public Duration ttl() {
-            return Durations.parse(leaseTtl);
+            return DurationParser.parse(leaseTtl);
         }
     }
 
@@ -73,24 +73,24 @@ public record ReplicationPolicy(String name, Spec spec) {
     public record AutoFailover(boolean enabled, String after, Optional<String> maxLag) {
         public AutoFailover {
             after = after == null ? "10m" : after;
-            Durations.parse(after);
+            DurationParser.parse(after);
             maxLag = maxLag == null ? Optional.empty() : maxLag;
-            maxLag.ifPresent(Durations::parse);
+            maxLag.ifPresent(DurationParser::parse);
         }
 
         public Duration afterDuration() {
-            return Durations.parse(after);
+            return DurationParser.parse(after);
         }
 
         public Optional<Duration> maxLagDuration() {
-            return maxLag.map(Durations::parse);
+            return maxLag.map(DurationParser::parse);
         }
     }
 
     /**
  * The parser of Go-style durations such as {@code 1h30m}, {@code 45s} and {@code 500ms}. It also accepts {@code d} for days.
  */
-    private static final class Durations {
+    private static final class DurationParser {
         private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ms|s|m|h|d)");
 
         static Duration parse(String text) {

@@ -119,7 +119,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             Generation generation,
             Optional<Instant> cutTime,
             boolean verified,
-            List<Sent> sent,
+            List<TargetProgress> sent,
             int receiverPort,
             String message,
             Epoch generationEpoch,
@@ -155,7 +155,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     public record StepDown(Epoch epoch, Generation generation) {}
 
     /** The newest generation acknowledged by one target. */
-    public record Sent(ClusterName member, Generation generation) {}
+    public record TargetProgress(ClusterName member, Generation generation) {}
 
     /**
  * Validates a claim's name, because tenants choose it and agents use it in file paths and URLs.

@@ -27,7 +27,7 @@ public interface WriteGate {
     /**
  * The write was not run.
  */
-    record Denied(String why) implements Permit {}
+    record Denied(String reason) implements Permit {}
 
     /** The gate of a member without protected volumes. */
     WriteGate OPEN =

@@ -26,7 +26,7 @@ public record JobOutcome(boolean failed, String reason, String message) {
     /**
  * The prefix of the condition types that record the result in one member. The member's name follows it.
  */
-    public static final String MEMBER_CONDITION = "portolan.dev/FinishedOn.";
+    public static final String MEMBER_CONDITION_PREFIX = "portolan.dev/FinishedOn.";
 
     /** Returns the result of a Job, or empty while it runs. */
     public static Optional<JobOutcome> of(Document job) {
@@ -49,9 +49,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
         for (JsonNode condition : template.items("status", "conditions")) {
             String type = condition.path("type").asText();
             String reason = condition.path("reason").asText();
-            if (type.startsWith(MEMBER_CONDITION)) {
+            if (type.startsWith(MEMBER_CONDITION_PREFIX)) {
                 results.put(
-                        type.substring(MEMBER_CONDITION.length()),
+                        type.substring(MEMBER_CONDITION_PREFIX.length()),
                         new JobOutcome(
                                 !reason.equals(COMPLETE),
                                 reason,
@@ -62,9 +62,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
     }
 
     /** Returns the condition from which {@link #byMember} reads this result back. */
-    public Condition recordedFor(String member, Instant now) {
+    public Condition toMemberCondition(String member, Instant now) {
         return Condition.of(
-                MEMBER_CONDITION + member, true, failed ? reason : COMPLETE, message, now);
+                MEMBER_CONDITION_PREFIX + member, true, failed ? reason : COMPLETE, message, now);
     }
 
     /**

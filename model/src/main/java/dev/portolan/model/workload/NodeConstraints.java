@@ -29,7 +29,7 @@ public record NodeConstraints(
     /** The constraints of a pod that runs on any untainted node. */
     public static final NodeConstraints NONE = new NodeConstraints(List.of(), List.of(), List.of());
 
-    private static final String TERMS =
+    private static final String REQUIRED_TERMS_POINTER =
             "/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
 
     public NodeConstraints {
@@ -71,7 +71,7 @@ public record NodeConstraints(
         }
         return new NodeConstraints(
                 selector,
-                spec.at(TERMS).valueStream().map(NodeConstraints::term).toList(),
+                spec.at(REQUIRED_TERMS_POINTER).valueStream().map(NodeConstraints::term).toList(),
                 tolerations);
     }
 

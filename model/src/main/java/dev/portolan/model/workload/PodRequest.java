@@ -41,17 +41,17 @@ public final class PodRequest {
             running = running.plus(requestOf(container));
         }
         ResourceVector sidecars = ResourceVector.ZERO;
-        ResourceVector peak = ResourceVector.ZERO;
+        ResourceVector initPeak = ResourceVector.ZERO;
         for (JsonNode container : spec.path("initContainers")) {
-            ResourceVector own = requestOf(container);
-            peak = peak.max(sidecars.plus(own));
+            ResourceVector request = requestOf(container);
+            initPeak = initPeak.max(sidecars.plus(request));
             if (container.path("restartPolicy").asText().equals("Always")) {
-                sidecars = sidecars.plus(own);
+                sidecars = sidecars.plus(request);
             }
         }
         ResourceVector total =
-                withPodLevel(running.plus(sidecars).max(peak), spec.path("resources"))
-                        .plus(amounts("overhead", texts(spec.path("overhead"))));
+                withPodLevel(running.plus(sidecars).max(initPeak), spec.path("resources"))
+                        .plus(parseAmounts("overhead", stringMap(spec.path("overhead"))));
         return total.plus(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
     }
 
@@ -63,11 +63,11 @@ public final class PodRequest {
         if (resources.isEmpty()) {
             return containers;
         }
-        Map<String, String> requests = texts(resources.path("limits"));
+        Map<String, String> requests = stringMap(resources.path("limits"));
         requests.keySet()
                 .removeIf(name -> containers.amount(name) > 0 && !name.startsWith("hugepages-"));
-        requests.putAll(texts(resources.path("requests")));
-        return containers.max(amounts("resources", requests));
+        requests.putAll(stringMap(resources.path("requests")));
+        return containers.max(parseAmounts("resources", requests));
     }
 
     private static void checkSize(JsonNode spec) {
@@ -78,29 +78,29 @@ public final class PodRequest {
                         .toList();
         SizeLimit.require("containers", containers.size(), MAX_CONTAINERS, "entries");
         Set<String> names = new HashSet<>();
-        spec.path("resources").forEach(list -> list.fieldNames().forEachRemaining(names::add));
+        spec.path("resources").forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add));
         spec.path("overhead").fieldNames().forEachRemaining(names::add);
         containers.forEach(container ->
                 container
                         .path("resources")
-                        .forEach(list -> list.fieldNames().forEachRemaining(names::add)));
+                        .forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add)));
         SizeLimit.require("resources", names.size(), MAX_RESOURCE_NAMES, "resource names");
     }
 
     private static ResourceVector requestOf(JsonNode container) {
-        Map<String, String> requests = texts(container.path("resources").path("limits"));
-        requests.putAll(texts(container.path("resources").path("requests")));
-        return amounts("container " + container.path("name").asText() + ": resources", requests);
+        Map<String, String> requests = stringMap(container.path("resources").path("limits"));
+        requests.putAll(stringMap(container.path("resources").path("requests")));
+        return parseAmounts("container " + container.path("name").asText() + ": resources", requests);
     }
 
-    private static ResourceVector amounts(String field, Map<String, String> list) {
+    private static ResourceVector parseAmounts(String field, Map<String, String> resourceList) {
         try {
-            ResourceVector amounts = ResourceVector.parse(list);
-            for (String resource : list.keySet()) {
+            ResourceVector amounts = ResourceVector.parse(resourceList);
+            for (String resource : resourceList.keySet()) {
                 long amount = amounts.amount(resource);
                 if (amount < 0 || amount > MAX_AMOUNT) {
                     throw new IllegalArgumentException(
-                            resource + " must be between 0 and 32Ti, but is " + list.get(resource));
+                            resource + " must be between 0 and 32Ti, but is " + resourceList.get(resource));
                 }
             }
             return amounts;
@@ -109,9 +109,9 @@ public final class PodRequest {
         }
     }
 
-    private static Map<String, String> texts(JsonNode node) {
-        Map<String, String> texts = new HashMap<>();
-        node.properties().forEach(entry -> texts.put(entry.getKey(), entry.getValue().asText()));
-        return texts;
+    private static Map<String, String> stringMap(JsonNode node) {
+        Map<String, String> entries = new HashMap<>();
+        node.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue().asText()));
+        return entries;
     }
 }

@@ -23,7 +23,7 @@ import java.util.Set;
  * @param serves the services whose selectors match its pods
  * @param dependencies the objects to propagate with it: those that its pods refer to, and the services that select them
  * @param priority the priority of its pods
- * @param set the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
+ * @param gang the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
  */
 public record Workload(
         WorkloadRef ref,
@@ -32,12 +32,12 @@ public record Workload(
         ResourceVector request,
         NodeConstraints nodeConstraints,
         Set<String> apis,
-        List<VolumeNeed> volumes,
+        List<VolumeRequirement> volumes,
         List<ServiceRef> calls,
         List<ServiceRef> serves,
         List<ResourceKey> dependencies,
         Priority priority,
-        Optional<WorkloadSet> set) {
+        Optional<WorkloadGang> gang) {
     /**
  * The annotation that lists the services which a workload calls, comma-separated, each as {@code name} or {@code namespace/name}.
  */
@@ -69,12 +69,12 @@ public record Workload(
     }
 
     /** Returns the volumes of which each replica has its own. */
-    public List<VolumeNeed> claimTemplates() {
+    public List<VolumeRequirement> claimTemplates() {
         return volumes.stream()
-                .filter(need ->
+                .filter(volume ->
                         !dependencies.contains(
                                 new ResourceKey(
-                                        ResourceType.VOLUME_CLAIMS, ref.namespace(), need.claim())))
+                                        ResourceType.VOLUME_CLAIMS, ref.namespace(), volume.claim())))
                 .toList();
     }
 

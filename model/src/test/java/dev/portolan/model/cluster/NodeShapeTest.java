@@ -1,7 +1,7 @@
 package dev.portolan.model.cluster;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
-import static dev.portolan.model.fixture.ClusterFixture.node;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.nodeCapacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,19 +14,19 @@ import org.junit.jupiter.api.Test;
  */
 class NodeShapeTest {
     @Test
-    void nodesOnWhichNothingIsLeftAreReadAsSuch() {
+    void fullNodesAreDecodedWithZeroFreeCapacity() {
         MemberCluster full =
                 aCluster("fra")
                         .withoutNodes()
-                        .andNodes(3, node(4, 16), ResourceVector.ZERO)
+                        .andNodes(3, nodeCapacity(4, 16), ResourceVector.ZERO)
                         .build();
-        MemberCluster read =
+        MemberCluster decoded =
                 MemberCluster.read(
                         aCluster("fra")
                                 .withoutNodes()
-                                .andNodes(3, node(4, 16), ResourceVector.ZERO)
+                                .andNodes(3, nodeCapacity(4, 16), ResourceVector.ZERO)
                                 .document());
-        assertThat(read.status().nodeShapes()).isEqualTo(full.status().nodeShapes());
-        assertThat(read.status().nodeShapes().getLast().free()).isEqualTo(ResourceVector.ZERO);
+        assertThat(decoded.status().nodeShapes()).isEqualTo(full.status().nodeShapes());
+        assertThat(decoded.status().nodeShapes().getLast().free()).isEqualTo(ResourceVector.ZERO);
     }
 }

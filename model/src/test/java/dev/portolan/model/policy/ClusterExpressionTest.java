@@ -1,6 +1,6 @@
 package dev.portolan.model.policy;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +20,7 @@ import java.util.List;
 final class ClusterExpressionTest {
     private static final MemberCluster FRA =
             aCluster("fra")
-                    .in("aws", "eu-central-1", "a", "b")
+                    .inRegion("aws", "eu-central-1", "a", "b")
                     .withLabel("tier", "gold")
                     .withNodes(2, 16, 64)
                     .build();
@@ -45,11 +45,11 @@ final class ClusterExpressionTest {
                 "true; cluster.zones.map(z, cluster.region + z).exists(z, z == 'eu-central-1b')",
                 "false; cluster.name"
             })
-    void holdsOrNot(boolean holds, String expression) {
-        assertThat(new ClusterExpression(expression).holdsFor(FRA)).isEqualTo(holds);
+    void evaluatesExpressionsAgainstACluster(boolean expected, String expression) {
+        assertThat(new ClusterExpression(expression).matches(FRA)).isEqualTo(expected);
     }
 
-    static List<String> bombs() {
+    static List<String> costlyExpressions() {
         String loops = "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9) + "true" + ")".repeat(9);
         return List.of(
                 "['" + "x".repeat(1000) + "']" + ".map(a,a+a+a+a+a+a+a+a+a+a)".repeat(6) + " == []",
@@ -66,12 +66,12 @@ final class ClusterExpressionTest {
     }
 
     @ParameterizedTest
-    @MethodSource("bombs")
-    void aCostlyExpressionIsNeverEvaluated(String bomb) {
-        var expression = new ClusterExpression(bomb);
+    @MethodSource("costlyExpressions")
+    void aCostlyExpressionIsNeverEvaluated(String text) {
+        var expression = new ClusterExpression(text);
 
         assertThat(expression.cost()).isGreaterThan(ClusterExpression.MAX_COST);
-        assertThatThrownBy(() -> expression.holdsFor(FRA))
+        assertThatThrownBy(() -> expression.matches(FRA))
                 .isInstanceOf(ExpressionCostException.class);
     }
 
@@ -85,8 +85,8 @@ final class ClusterExpressionTest {
         }
         MemberCluster member = large.build();
 
-        assertThat(expression.holdsFor(FRA)).isTrue();
-        assertThatThrownBy(() -> expression.holdsFor(member))
+        assertThat(expression.matches(FRA)).isTrue();
+        assertThatThrownBy(() -> expression.matches(member))
                 .hasMessageContaining("cost limit on cluster large");
     }
 
@@ -110,7 +110,7 @@ final class ClusterExpressionTest {
     }
 
     @Test
-    void saysWhatIsWrongWithIt() {
+    void reportsThePositionAndCauseOfCompileErrors() {
         assertThatThrownBy(() -> new ClusterExpression("cluster.labels['tier' == 'gold'"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("is not a valid CEL expression")

@@ -1,6 +1,6 @@
 package dev.portolan.model.policy;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,7 +35,7 @@ final class PlacementQuotaTest {
                 "example.org/licence: 7     | example.org/licence | 7",
                 "hugepages-2Mi: 1Mi         | hugepages-2Mi     | 1048576"
             })
-    void countsWhatAResourceQuotaCountsOfRequests(String limit, String resource, long amount) {
+    void parsesTheRequestKeysOfAResourceQuota(String limit, String resource, long amount) {
         String[] parts = limit.strip().split(": ", 2);
 
         assertThat(HardLimit.parse(Map.of(parts[0], parts[1])))
@@ -58,7 +58,7 @@ final class PlacementQuotaTest {
                 "{\"perCluster\": [{\"hard\": {\"cpu\": \"a lot\"}}]} | spec.perCluster[0]: cpu:"
                         + " \"a lot\" is not a quantity"
             })
-    void refusesWhatItCannotCountWithTheFieldAndTheReason(String spec, String message) {
+    void rejectsInvalidLimitsWithTheFieldAndTheReason(String spec, String message) {
         Document document = Document.parse("{\"spec\": " + spec.strip() + "}");
 
         assertThatThrownBy(() -> PlacementQuota.read(document))
@@ -78,7 +78,7 @@ final class PlacementQuotaTest {
         "2,  13, 3, 0, false",
         "0,  3,  1, 0, false"
     })
-    void countsWhatOthersUse(String hard, long used, String each, int fits, boolean admitsSix) {
+    void subtractsOnlyTheUsageOfOtherPlacements(String hard, long used, String coresPerPod, int expectedReplicas, boolean admitsSix) {
         QuotaLimit limit =
                 new QuotaLimit(
                         Namespace.of("shop"),
@@ -88,12 +88,12 @@ final class PlacementQuotaTest {
                         1000 * used,
                         3000);
 
-        assertThat(limit.fits(amounts(each))).isEqualTo(fits);
-        assertThat(limit.admits(amounts("6"))).isEqualTo(admitsSix);
+        assertThat(limit.maxReplicas(cpuResources(coresPerPod))).isEqualTo(expectedReplicas);
+        assertThat(limit.admits(cpuResources("6"))).isEqualTo(admitsSix);
     }
 
     @Test
-    void tellsItsNumbersAndKnowsThemWithoutWhatOthersUse() {
+    void formatsTheRejectionWithAndWithoutUsage() {
         QuotaLimit limit =
                 new QuotaLimit(
                         Namespace.of("shop"),
@@ -102,18 +102,18 @@ final class PlacementQuotaTest {
                         HardLimit.parse(Map.of("requests.memory", "16Gi")).getFirst(),
                         12L << 30,
                         1L << 30);
-        ResourceVector asked = ResourceVector.parse(Map.of("memory", "4Gi"));
+        ResourceVector requested = ResourceVector.parse(Map.of("memory", "4Gi"));
 
-        assertThat(limit.refusal(asked))
+        assertThat(limit.rejectionMessage(requested))
                 .isEqualTo(
                         "quota team of namespace shop: 11Gi of 16Gi memory on fra used by others,"
                                 + " 4Gi asked for");
-        assertThat(QuotaLimit.withoutUse(limit.refusal(asked)))
+        assertThat(QuotaLimit.stripUsage(limit.rejectionMessage(requested)))
                 .isEqualTo("quota team of namespace shop: 16Gi memory on fra, 4Gi asked for");
     }
 
     @Test
-    void theFirstEntryThatNamesAClusterHoldsThere() {
+    void theFirstMatchingPerClusterEntryApplies() {
         PlacementQuota quota =
                 PlacementQuota.read(
                         Document.parse(
@@ -124,9 +124,9 @@ final class PlacementQuotaTest {
                                             {"clusters": {"clusterNames": ["fra"]}, "hard": {"cpu": "8", "pods": "9"}},
                                             {"clusters": {"exclude": ["rio"]}, "hard": {"cpu": "2"}}]}}
                                 """));
-        QuotaLimit.Reserved all =
+        QuotaLimit.Reserved namespaceUsage =
                 new QuotaLimit.Reserved(
-                        amounts("5"), name -> amounts(name.value().equals("fra") ? "4" : "1"));
+                        cpuResources("5"), name -> cpuResources(name.value().equals("fra") ? "4" : "1"));
 
         PlacementQuota.Status status =
                 quota.status(
@@ -134,7 +134,7 @@ final class PlacementQuotaTest {
                                 aCluster("fra").build(),
                                 aCluster("lon").build(),
                                 aCluster("rio").build()),
-                        all);
+                        namespaceUsage);
 
         assertThat(status)
                 .isEqualTo(
@@ -142,25 +142,25 @@ final class PlacementQuotaTest {
                                 Map.of("cpu", "16"),
                                 Map.of("cpu", "5"),
                                 List.of(
-                                        new PlacementQuota.ClusterUse(
+                                        new PlacementQuota.ClusterUsage(
                                                 new ClusterName("fra"),
                                                 Map.of("cpu", "8", "pods", "9"),
                                                 Map.of("cpu", "4", "pods", "0")),
-                                        new PlacementQuota.ClusterUse(
+                                        new PlacementQuota.ClusterUsage(
                                                 new ClusterName("lon"),
                                                 Map.of("cpu", "2"),
                                                 Map.of("cpu", "1")))));
         assertThat(
                         quota.limits(
                                 List.of(aCluster("rio").build()),
-                                all,
+                                namespaceUsage,
                                 new QuotaLimit.Reserved(NOTHING, name -> NOTHING)))
                 .singleElement()
                 .returns(Optional.empty(), QuotaLimit::cluster)
                 .returns(5000L, QuotaLimit::used);
     }
 
-    private static ResourceVector amounts(String cpu) {
+    private static ResourceVector cpuResources(String cpu) {
         return ResourceVector.parse(Map.of("cpu", cpu));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.model.policy;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aClusterPolicy;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
@@ -26,18 +26,18 @@ import java.util.Optional;
  */
 final class PolicyDecodingTest {
     @Test
-    void readsWhatItWrites() {
+    void aPolicySurvivesAJsonRoundTrip() {
         PlacementPolicy policy =
                 aPolicy("web")
                         .selectingLabelled("apps/v1", "Deployment", "tier", "web")
                         .dividing(ReplicaRule.Division.Even)
-                        .atLeast(2)
-                        .atMost(3)
+                        .withMinClusters(2)
+                        .withMaxClusters(3)
                         .withClientsIn("eu-central-1", 70)
-                        .within(80)
-                        .with("db", "region", "data")
-                        .without("batch", "cluster")
-                        .ratherWith(20, "cache", "zone")
+                        .withMaxLatency(80)
+                        .withAffinity("db", "region", "data")
+                        .withAntiAffinity("batch", "cluster")
+                        .withPreferredAffinity(20, "cache", "zone")
                         .tolerating(Taint.UNREACHABLE, Taint.Effect.NoExecute, 20)
                         .build();
 
@@ -46,13 +46,13 @@ final class PolicyDecodingTest {
                                 aPolicy("web")
                                         .selectingLabelled("apps/v1", "Deployment", "tier", "web")
                                         .dividing(ReplicaRule.Division.Even)
-                                        .atLeast(2)
-                                        .atMost(3)
+                                        .withMinClusters(2)
+                                        .withMaxClusters(3)
                                         .withClientsIn("eu-central-1", 70)
-                                        .within(80)
-                                        .with("db", "region", "data")
-                                        .without("batch", "cluster")
-                                        .ratherWith(20, "cache", "zone")
+                                        .withMaxLatency(80)
+                                        .withAffinity("db", "region", "data")
+                                        .withAntiAffinity("batch", "cluster")
+                                        .withPreferredAffinity(20, "cache", "zone")
                                         .tolerating(Taint.UNREACHABLE, Taint.Effect.NoExecute, 20)
                                         .document()))
                 .isEqualTo(policy);
@@ -90,38 +90,38 @@ final class PolicyDecodingTest {
     }
 
     @Test
-    void keepsNobodyAwayWhoIsOfAnotherNamespaceButForTheWholeFederation() {
-        Document tenant = aPolicy("p").without("batch", "cluster", "shop", "data").document();
-        assertThatThrownBy(() -> PlacementPolicy.read(tenant))
+    void onlyAClusterPolicyMayRequireAntiAffinityAcrossNamespaces() {
+        Document tenantPolicy = aPolicy("p").withAntiAffinity("batch", "cluster", "shop", "data").document();
+        assertThatThrownBy(() -> PlacementPolicy.read(tenantPolicy))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(
                         "spec.workloadAntiAffinity.required[0].namespaces: a PlacementPolicy may require anti-affinity only within its own namespace, shop; use a ClusterPlacementPolicy for other namespaces");
 
-        PlacementPolicy.read(aPolicy("p").without("batch", "cluster", "shop").document());
-        PlacementPolicy.read(aPolicy("p").with("db", "cluster", "data").document());
-        PlacementPolicy.read(aClusterPolicy("p").without("batch", "cluster", "*").document());
+        PlacementPolicy.read(aPolicy("p").withAntiAffinity("batch", "cluster", "shop").document());
+        PlacementPolicy.read(aPolicy("p").withAffinity("db", "cluster", "data").document());
+        PlacementPolicy.read(aClusterPolicy("p").withAntiAffinity("batch", "cluster", "*").document());
     }
 
     @Test
-    void readsATermAsKubernetesReadsThoseOfPods() {
-        WorkloadTerm own = new WorkloadTerm(LabelSelector.EVERYTHING, List.of(), "");
-        WorkloadTerm all =
-                new WorkloadTerm(
-                        LabelSelector.EVERYTHING, List.of(WorkloadTerm.EVERY_NAMESPACE), "zone");
+    void anAffinityTermDefaultsToItsOwnNamespaceAndClusterTopology() {
+        WorkloadAffinityTerm ownNamespace = new WorkloadAffinityTerm(LabelSelector.EVERYTHING, List.of(), "");
+        WorkloadAffinityTerm allNamespaces =
+                new WorkloadAffinityTerm(
+                        LabelSelector.EVERYTHING, List.of(WorkloadAffinityTerm.ALL_NAMESPACES), "zone");
         Namespace shop = new Namespace("shop");
         Namespace data = new Namespace("data");
 
-        assertThat(own.topologyKey()).isEqualTo("cluster");
-        assertThat(own.matches(shop, shop, Map.of())).isTrue();
-        assertThat(own.matches(shop, data, Map.of())).isFalse();
-        assertThat(all.matches(shop, data, Map.of())).isTrue();
-        assertThat(all.display()).isEqualTo("any label in any namespace");
+        assertThat(ownNamespace.topologyKey()).isEqualTo("cluster");
+        assertThat(ownNamespace.matches(shop, shop, Map.of())).isTrue();
+        assertThat(ownNamespace.matches(shop, data, Map.of())).isFalse();
+        assertThat(allNamespaces.matches(shop, data, Map.of())).isTrue();
+        assertThat(allNamespaces.display()).isEqualTo("any label in any namespace");
     }
 
     @Test
-    void toleratesASilentClusterForFiveMinutesWherePoliciesSayNothing() {
-        assertThat(aPolicy("p").build().spec().unreachableLimit()).contains(Duration.ofMinutes(5));
-        assertThat(aPolicy("p").tolerating(Taint.UNREACHABLE).build().spec().unreachableLimit())
+    void toleratesAnUnreachableClusterForFiveMinutesByDefault() {
+        assertThat(aPolicy("p").build().spec().unreachableToleration()).contains(Duration.ofMinutes(5));
+        assertThat(aPolicy("p").tolerating(Taint.UNREACHABLE).build().spec().unreachableToleration())
                 .isEmpty();
         assertThat(
                         aPolicy("p")
@@ -129,18 +129,18 @@ final class PolicyDecodingTest {
                                 .tolerating(Taint.UNREACHABLE)
                                 .build()
                                 .spec()
-                                .unreachableLimit())
+                                .unreachableToleration())
                 .contains(Duration.ofSeconds(20));
     }
 
     @Test
-    void allowsAClusterOfSeveralZonesWhereOneIsWantedAndRefusesItWhereOneIsNot() {
-        var member = aCluster("fra").in("aws", "eu-central-1", "a", "b").build();
+    void oneZoneIsEnoughToIncludeOrExcludeAMultiZoneCluster() {
+        var member = aCluster("fra").inRegion("aws", "eu-central-1", "a", "b").build();
 
-        assertThat(fields(LabelSelector.Operator.In, "zone", "b").allows(member)).isTrue();
-        assertThat(fields(LabelSelector.Operator.In, "zone", "c").allows(member)).isFalse();
-        assertThat(fields(LabelSelector.Operator.NotIn, "zone", "b").allows(member)).isFalse();
-        assertThat(fields(LabelSelector.Operator.In, "provider", "aws").allows(member)).isTrue();
+        assertThat(fieldAffinity(LabelSelector.Operator.In, "zone", "b").allows(member)).isTrue();
+        assertThat(fieldAffinity(LabelSelector.Operator.In, "zone", "c").allows(member)).isFalse();
+        assertThat(fieldAffinity(LabelSelector.Operator.NotIn, "zone", "b").allows(member)).isFalse();
+        assertThat(fieldAffinity(LabelSelector.Operator.In, "provider", "aws").allows(member)).isTrue();
     }
 
     @Test
@@ -158,7 +158,7 @@ final class PolicyDecodingTest {
         assertThat(LabelSelector.EVERYTHING.matches(Map.of())).isTrue();
     }
 
-    private static ClusterAffinity fields(
+    private static ClusterAffinity fieldAffinity(
             LabelSelector.Operator operator, String key, String value) {
         return new ClusterAffinity(
                 List.of(),

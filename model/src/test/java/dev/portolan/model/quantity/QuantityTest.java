@@ -23,8 +23,8 @@ final class QuantityTest {
         "2e1,20000",
         "+1,1000"
     })
-    void readsCpuInThousandthsAndRoundsUp(String text, long milli) {
-        assertThat(Quantity.parseMilli(text)).isEqualTo(milli);
+    void parsesCpuAsMillicoresAndRoundsUp(String text, long millicores) {
+        assertThat(Quantity.parseMilli(text)).isEqualTo(millicores);
     }
 
     @ParameterizedTest
@@ -36,13 +36,13 @@ final class QuantityTest {
         "123Mi,128974848",
         "1E,1000000000000000000"
     })
-    void readsMemoryInBytes(String text, long bytes) {
+    void parsesMemoryAsBytes(String text, long bytes) {
         assertThat(Quantity.parseWhole(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "lots", "1 Gi", "1gi", "--1", "1.2.3", "Ki", "9223372036854775808"})
-    void refusesWhatIsNoQuantityOrTooLarge(String text) {
+    void rejectsMalformedAndOversizedQuantities(String text) {
         assertThatThrownBy(() -> Quantity.parseWhole(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + text + "\"");
@@ -62,7 +62,7 @@ final class QuantityTest {
                                 "example.com/gpu",
                                 "2"));
 
-        assertThat(vector.toList())
+        assertThat(vector.toResourceList())
                 .isEqualTo(
                         Map.of(
                                 "cpu",
@@ -82,13 +82,13 @@ final class QuantityTest {
                 ResourceVector.parse(Map.of("cpu", "4", "memory", "8Gi", "pods", "110"));
 
         assertThat(
-                        free.fits(
+                        free.fitCount(
                                 ResourceVector.parse(
                                         Map.of("cpu", "500m", "memory", "3Gi", "pods", "1"))))
                 .isEqualTo(2);
-        assertThat(free.fits(ResourceVector.parse(Map.of("example.com/gpu", "1")))).isZero();
-        assertThat(free.fits(ResourceVector.ZERO)).isEqualTo(Integer.MAX_VALUE);
-        assertThat(ResourceVector.parse(Map.of("cpu", "5", "memory", "9Gi")).firstBeyond(free))
+        assertThat(free.fitCount(ResourceVector.parse(Map.of("example.com/gpu", "1")))).isZero();
+        assertThat(free.fitCount(ResourceVector.ZERO)).isEqualTo(Integer.MAX_VALUE);
+        assertThat(ResourceVector.parse(Map.of("cpu", "5", "memory", "9Gi")).firstInsufficientResource(free))
                 .isEqualTo("cpu");
     }
 }

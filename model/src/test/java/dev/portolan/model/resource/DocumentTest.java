@@ -11,7 +11,7 @@ class DocumentTest {
                 + "\"data\":{\"password\":\"c3dvcmRmaXNo\"}}";
 
     @Test
-    void namesASecretWithoutWhatItHolds() {
+    void toStringRedactsSecrets() {
         Document secret = Document.parse(SECRET);
 
         assertThat(secret).hasToString("Secret shop/db, values not shown");
@@ -21,13 +21,13 @@ class DocumentTest {
     }
 
     @Test
-    void writesWhatItHasRead() {
+    void jsonSurvivesARoundTrip() {
         assertThat(Document.parse(SECRET).toJson()).isEqualTo(SECRET);
     }
 
     @Test
-    void showsOtherObjectsWhole() {
-        String other = "{\"kind\":\"ConfigMap\",\"data\":{\"colour\":\"blue\"}}";
-        assertThat(Document.parse(other)).hasToString(other);
+    void toStringShowsOtherObjectsInFull() {
+        String configMap = "{\"kind\":\"ConfigMap\",\"data\":{\"colour\":\"blue\"}}";
+        assertThat(Document.parse(configMap)).hasToString(configMap);
     }
 }

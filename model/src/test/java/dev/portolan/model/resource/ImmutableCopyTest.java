@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 class ImmutableCopyTest {
-    private record Colliding(int number, AtomicLong comparisons) implements Comparable<Colliding> {
+    private record CollidingKey(int number, AtomicLong comparisons) implements Comparable<CollidingKey> {
         @Override
         public int hashCode() {
             return 1;
@@ -19,11 +19,11 @@ class ImmutableCopyTest {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Colliding key && compareTo(key) == 0;
+            return other instanceof CollidingKey key && compareTo(key) == 0;
         }
 
         @Override
-        public int compareTo(Colliding other) {
+        public int compareTo(CollidingKey other) {
             comparisons.incrementAndGet();
             return Integer.compare(number, other.number);
         }
@@ -32,8 +32,8 @@ class ImmutableCopyTest {
     @Test
     void collidingKeysDoNotTakeQuadraticTime() {
         var comparisons = new AtomicLong();
-        Map<Colliding, Integer> map = new TreeMap<>();
-        IntStream.range(0, 5_000).forEach(i -> map.put(new Colliding(i, comparisons), i));
+        Map<CollidingKey, Integer> map = new TreeMap<>();
+        IntStream.range(0, 5_000).forEach(i -> map.put(new CollidingKey(i, comparisons), i));
 
         assertThat(Json.mapOrEmpty(map)).hasSize(5_000);
         assertThat(ImmutableCopy.of(map.keySet())).hasSize(5_000);

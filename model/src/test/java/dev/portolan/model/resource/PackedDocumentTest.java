@@ -27,10 +27,10 @@ class PackedDocumentTest {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     @Test
-    void isTheDocumentWhoseBytesItHas() {
+    void equalsTheTreeDocumentItWasSerializedFrom() {
         Random random = new Random(1);
         for (int i = 0; i < DOCUMENTS; i++) {
-            Document tree = Document.parse(Document.owning(object(random, 4)).toBytes());
+            Document tree = Document.parse(Document.wrap(randomObject(random, 4)).toBytes());
             Document packed = Document.packed(tree.toBytes());
 
             assertThat(packed.weight()).as("%s", tree).isEqualTo(tree.weight());
@@ -42,22 +42,22 @@ class PackedDocumentTest {
     }
 
     @Test
-    void comparesAsTreesDo() {
+    void comparesLikeATreeDocument() {
         Random random = new Random(2);
-        int same = 0;
+        int equalPairs = 0;
         for (int i = 0; i < DOCUMENTS; i++) {
-            ObjectNode content = object(random, 3);
-            Document one = Document.parse(Document.copyOf(content).toBytes());
-            Document other = Document.parse(changed(content, random).toBytes());
-            Document packed = Document.packed(other.toBytes());
+            ObjectNode content = randomObject(random, 3);
+            Document first = Document.parse(Document.copyOf(content).toBytes());
+            Document second = Document.parse(shuffleAndMutate(content, random).toBytes());
+            Document packed = Document.packed(second.toBytes());
 
-            same += one.isSameJson(other) ? 1 : 0;
-            assertThat(Document.packed(one.toBytes()).isSameJson(packed))
-                    .as("%s and %s", one, other)
-                    .isEqualTo(one.isSameJson(other));
-            assertThat(Document.packed(one.toBytes()).equals(packed)).isEqualTo(one.equals(other));
+            equalPairs += first.isSameJson(second) ? 1 : 0;
+            assertThat(Document.packed(first.toBytes()).isSameJson(packed))
+                    .as("%s and %s", first, second)
+                    .isEqualTo(first.isSameJson(second));
+            assertThat(Document.packed(first.toBytes()).equals(packed)).isEqualTo(first.equals(second));
         }
-        assertThat(same).isBetween(DOCUMENTS / 10, DOCUMENTS * 9 / 10);
+        assertThat(equalPairs).isBetween(DOCUMENTS / 10, DOCUMENTS * 9 / 10);
     }
 
     @ParameterizedTest
@@ -76,14 +76,14 @@ class PackedDocumentTest {
                     {"a":"😀 and more than eight"} | {"a":"\\uD83D\\uDE00 and more than eight"}
                     {"a/b":"x\\ty"}            | {"a\\/b":"x\\u0009y"}
                     """)
-    void isTheSameJsonInOtherWords(String one, String other) {
-        Document packed = Document.packed(one.strip().getBytes(StandardCharsets.UTF_8));
-        Document written = Document.packed(other.strip().getBytes(StandardCharsets.UTF_8));
+    void ignoresFieldOrderNumberNotationAndEscapes(String first, String second) {
+        Document packed = Document.packed(first.strip().getBytes(StandardCharsets.UTF_8));
+        Document secondPacked = Document.packed(second.strip().getBytes(StandardCharsets.UTF_8));
 
-        assertThat(packed.isSameJson(written)).isTrue();
-        assertThat(packed.weight()).isEqualTo(written.weight());
-        assertThat(packed.isSameJson(Document.parse(other))).isTrue();
-        assertThat(packed.equals(written)).isEqualTo(Document.parse(one).equals(written));
+        assertThat(packed.isSameJson(secondPacked)).isTrue();
+        assertThat(packed.weight()).isEqualTo(secondPacked.weight());
+        assertThat(packed.isSameJson(Document.parse(second))).isTrue();
+        assertThat(packed.equals(secondPacked)).isEqualTo(Document.parse(first).equals(secondPacked));
     }
 
     @ParameterizedTest
@@ -99,16 +99,16 @@ class PackedDocumentTest {
                     {"a":{"b":1},"c":{}}   | {"a":{},"c":{"b":1}}
                     {"a":"b","b":"a"}      | {"a":"a","b":"b"}
                     """)
-    void isOtherJson(String one, String other) {
-        Document packed = Document.packed(one.strip().getBytes(StandardCharsets.UTF_8));
-        Document written = Document.packed(other.strip().getBytes(StandardCharsets.UTF_8));
+    void distinguishesDifferentContent(String first, String second) {
+        Document packed = Document.packed(first.strip().getBytes(StandardCharsets.UTF_8));
+        Document secondPacked = Document.packed(second.strip().getBytes(StandardCharsets.UTF_8));
 
-        assertThat(packed.isSameJson(written)).isFalse();
-        assertThat(packed).isNotEqualTo(written);
+        assertThat(packed.isSameJson(secondPacked)).isFalse();
+        assertThat(packed).isNotEqualTo(secondPacked);
     }
 
     @Test
-    void theLastOfTwoFieldsOfOneNameCounts() {
+    void theLastDuplicateFieldWins() {
         Document parsed = Document.parse("{\"a\": 1, \"b\": 2, \"a\": 3}");
 
         assertThat(Document.packed(parsed.toBytes()))
@@ -117,7 +117,7 @@ class PackedDocumentTest {
     }
 
     @Test
-    void anEditLeavesItAsItWas() {
+    void editingLeavesTheOriginalUnchanged() {
         Document packed = Document.packed("{\"a\":{\"b\":1}}".getBytes(StandardCharsets.UTF_8));
         for (int i = 0; i < 2; i++) {
             Document edited = packed.edit(root -> root.withObject("/a").put("b", 2));
@@ -131,12 +131,12 @@ class PackedDocumentTest {
     }
 
     @Test
-    void isReadWhereItIsLarge() {
+    void handlesLargeDocuments() {
         ObjectNode root = NODES.objectNode();
         for (int i = 0; i < 50_000; i++) {
             root.putObject("field-" + i).put("text", "line\n".repeat(i % 9)).put("number", i * 0.5);
         }
-        Document tree = Document.owning(root);
+        Document tree = Document.wrap(root);
         Document packed = Document.packed(tree.toBytes());
 
         assertThat(packed.weight()).isEqualTo(tree.weight());
@@ -161,39 +161,39 @@ class PackedDocumentTest {
                 "{\"a\":1 }",
                 "{\"a\":\"\\"
             })
-    void refusesWhatHasNoStructure(String damaged) {
-        assertThatThrownBy(() -> Document.packed(damaged.getBytes(StandardCharsets.UTF_8)))
+    void rejectsMalformedJson(String malformed) {
+        assertThatThrownBy(() -> Document.packed(malformed.getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(DocumentException.class);
     }
 
     /**
  * Returns a copy with shuffled fields and, half of the time, one changed value.
  */
-    private static Document changed(ObjectNode content, Random random) {
+    private static Document shuffleAndMutate(ObjectNode content, Random random) {
         List<String> names = new ArrayList<>();
         content.fieldNames().forEachRemaining(names::add);
         Collections.shuffle(names, random);
         ObjectNode changed = NODES.objectNode();
         names.forEach(name -> changed.set(name, content.get(name).deepCopy()));
         if (random.nextBoolean()) {
-            changed.set(name(random), value(random, 2));
+            changed.set(randomName(random), randomValue(random, 2));
         }
-        return Document.owning(changed);
+        return Document.wrap(changed);
     }
 
-    private static ObjectNode object(Random random, int depth) {
+    private static ObjectNode randomObject(Random random, int depth) {
         ObjectNode object = NODES.objectNode();
         for (int i = random.nextInt(5); i > 0; i--) {
-            object.set(name(random), value(random, depth));
+            object.set(randomName(random), randomValue(random, depth));
         }
         return object;
     }
 
-    private static String name(Random random) {
+    private static String randomName(Random random) {
         return "f" + random.nextInt(6);
     }
 
-    private static JsonNode value(Random random, int depth) {
+    private static JsonNode randomValue(Random random, int depth) {
         return switch (random.nextInt(depth == 0 ? 7 : 9)) {
             case 0 -> NODES.nullNode();
             case 1 -> NODES.booleanNode(random.nextBoolean());
@@ -201,19 +201,19 @@ class PackedDocumentTest {
             case 3 -> NODES.numberNode((double) random.nextInt(3));
             case 4 -> NODES.numberNode(random.nextLong());
             case 5 -> NODES.numberNode(random.nextGaussian() * Math.pow(10, random.nextInt(30)));
-            case 6 -> NODES.textNode(text(random));
-            case 7 -> object(random, depth - 1);
+            case 6 -> NODES.textNode(randomText(random));
+            case 7 -> randomObject(random, depth - 1);
             default -> {
                 ArrayNode array = NODES.arrayNode();
                 for (int i = random.nextInt(4); i > 0; i--) {
-                    array.add(value(random, depth - 1));
+                    array.add(randomValue(random, depth - 1));
                 }
                 yield array;
             }
         };
     }
 
-    private static String text(Random random) {
+    private static String randomText(Random random) {
         List<String> parts =
                 List.of("a", "plain words", "\n", "\"", "\\", "ä", "€", "😀", "\0", "/");
         StringBuilder text = new StringBuilder();

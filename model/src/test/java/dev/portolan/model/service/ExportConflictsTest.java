@@ -22,7 +22,7 @@ class ExportConflictsTest {
     private static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
     private static final ServicePort HTTP_8080 = new ServicePort("http", "TCP", 8080);
     private static final ServicePort METRICS = new ServicePort("metrics", "TCP", 9090);
-    private static final Optional<Integer> NONE = Optional.empty();
+    private static final Optional<Integer> NO_AFFINITY = Optional.empty();
 
     @Test
     void exportsThatAgreeDoNotConflict() {
@@ -34,7 +34,7 @@ class ExportConflictsTest {
                         new Resolution(
                                 false,
                                 List.of(HTTP),
-                                NONE,
+                                NO_AFFINITY,
                                 ExportedMetadata.NONE,
                                 TrafficSettings.DEFAULT,
                                 List.of()));
@@ -63,23 +63,23 @@ class ExportConflictsTest {
 
     @Test
     void anyDifferenceInPortsExceptTheirOrderIsAConflict() {
-        Export both = export("fra", 2, false, HTTP, METRICS);
+        Export withBothPorts = export("fra", 2, false, HTTP, METRICS);
         var h2c = new ServicePort("http", "TCP", 80, "kubernetes.io/h2c");
 
-        assertThat(resolve(both, export("dub", 3, false, METRICS, HTTP)).conflicts()).isEmpty();
+        assertThat(resolve(withBothPorts, export("dub", 3, false, METRICS, HTTP)).conflicts()).isEmpty();
         for (Export other :
                 List.of(
                         export("dub", 1, false, HTTP),
                         export("dub", 3, false, HTTP),
                         export("dub", 3, false, h2c, METRICS))) {
-            assertThat(resolve(both, other).conflicts())
+            assertThat(resolve(withBothPorts, other).conflicts())
                     .extracting(Conflict::field)
                     .containsExactly(Field.PORTS);
         }
     }
 
     @Test
-    void aPortThatLostItsNameDoesNotBackAnotherPortWithItsNumber() {
+    void aPortWithAConflictingNameDoesNotBackAnotherPortWithTheSameNumber() {
         var misplaced = new ServicePort("metrics", "TCP", 80);
         Resolution resolution =
                 resolve(export("fra", 1, false, HTTP, METRICS), export("dub", 2, false, misplaced));
@@ -88,7 +88,7 @@ class ExportConflictsTest {
     }
 
     @Test
-    void noNumberIsServedUnderTwoNames() {
+    void aPortNumberIsNotImportedUnderTwoNames() {
         ServicePort web = new ServicePort("web", "TCP", 80);
         ServicePort sameNumberOverUdp = new ServicePort("quic", "UDP", 80);
         Resolution resolution =
@@ -102,7 +102,7 @@ class ExportConflictsTest {
     }
 
     @Test
-    void anExportOfAnotherTypeThanTheOldestIsLeftOut() {
+    void anExportWhoseTypeDiffersFromTheOldestIsExcluded() {
         Resolution resolution =
                 resolve(export("fra", 5, true, HTTP), export("dub", 7, false, METRICS));
 
@@ -117,9 +117,9 @@ class ExportConflictsTest {
     }
 
     @Test
-    void theOldestExportSaysForHowLongAClientStays() {
+    void theOldestExportDecidesSessionAffinity() {
         Resolution resolution =
-                resolve(sticky("fra", 1, 600), sticky("dub", 2, 60), sticky("ams", 3, 0));
+                resolve(exportWithAffinity("fra", 1, 600), exportWithAffinity("dub", 2, 60), exportWithAffinity("ams", 3, 0));
 
         assertThat(resolution.sessionAffinitySeconds()).contains(600);
         assertThat(resolution.conflicts())
@@ -136,7 +136,7 @@ class ExportConflictsTest {
     }
 
     @Test
-    void equalAgesAreDecidedByWhoWasSeenFirstAndThenByName() {
+    void tiesInAgeAreBrokenByRevisionThenByClusterName() {
         Export fra = new Export(Instant.EPOCH, new Revision(4), spec("fra", false, 0, HTTP));
         Export dub = new Export(Instant.EPOCH, new Revision(5), spec("dub", true, 0, HTTP));
         Export ams = new Export(Instant.EPOCH, new Revision(4), spec("ams", true, 0, HTTP));
@@ -146,21 +146,21 @@ class ExportConflictsTest {
     }
 
     @Test
-    void aMemberExportsByItselfOrWithTheWholeFederation() {
+    void usesTheEarlierOfTheMemberAndFederationExports() {
         Instant early = Instant.ofEpochSecond(1);
         Instant late = Instant.ofEpochSecond(2);
-        MemberService.Spec plain = spec("fra", false, 0, HTTP);
-        MemberService.Spec own = exportedAt(plain, Optional.of(late));
-        Revision seen = new Revision(1);
+        MemberService.Spec notExported = spec("fra", false, 0, HTTP);
+        MemberService.Spec locallyExported = exportedAt(notExported, Optional.of(late));
+        Revision firstSeen = new Revision(1);
 
-        assertThat(Export.of(Optional.empty(), seen, plain)).isEmpty();
-        assertThat(Export.of(Optional.of(early), seen, plain)).map(Export::since).contains(early);
-        assertThat(Export.of(Optional.empty(), seen, own)).map(Export::since).contains(late);
-        assertThat(Export.of(Optional.of(early), seen, own)).map(Export::since).contains(early);
+        assertThat(Export.of(Optional.empty(), firstSeen, notExported)).isEmpty();
+        assertThat(Export.of(Optional.of(early), firstSeen, notExported)).map(Export::since).contains(early);
+        assertThat(Export.of(Optional.empty(), firstSeen, locallyExported)).map(Export::since).contains(late);
+        assertThat(Export.of(Optional.of(early), firstSeen, locallyExported)).map(Export::since).contains(early);
     }
 
     @Test
-    void whatHasNoAddressIsNotExported() {
+    void aServiceWithoutAddressesIsNotExported() {
         MemberService.Spec importedOnly =
                 new MemberService.Spec(
                         "web",
@@ -178,7 +178,7 @@ class ExportConflictsTest {
     }
 
     @Test
-    void aServiceNeedsAnExport() {
+    void rejectsAnEmptyListOfExports() {
         assertThatThrownBy(() -> ExportConflicts.resolve(List.of()))
                 .hasMessageContaining("without exports");
     }
@@ -188,18 +188,18 @@ class ExportConflictsTest {
     }
 
     private static Export export(
-            String cluster, long since, boolean headless, ServicePort... ports) {
+            String cluster, long epochSecond, boolean headless, ServicePort... ports) {
         return new Export(
-                Instant.ofEpochSecond(since), new Revision(1), spec(cluster, headless, 0, ports));
+                Instant.ofEpochSecond(epochSecond), new Revision(1), spec(cluster, headless, 0, ports));
     }
 
-    private static Export sticky(String cluster, long since, int seconds) {
+    private static Export exportWithAffinity(String cluster, long epochSecond, int seconds) {
         return new Export(
-                Instant.ofEpochSecond(since), new Revision(1), spec(cluster, false, seconds, HTTP));
+                Instant.ofEpochSecond(epochSecond), new Revision(1), spec(cluster, false, seconds, HTTP));
     }
 
     private static MemberService.Spec spec(
-            String cluster, boolean headless, int affinity, ServicePort... ports) {
+            String cluster, boolean headless, int affinitySeconds, ServicePort... ports) {
         return new MemberService.Spec(
                 "web",
                 new ClusterName(cluster),
@@ -212,7 +212,7 @@ class ExportConflictsTest {
                 "",
                 Map.of(),
                 List.of(),
-                Optional.of(affinity).filter(seconds -> seconds > 0),
+                Optional.of(affinitySeconds).filter(seconds -> seconds > 0),
                 Optional.empty(),
                 Optional.empty(),
                 false,
@@ -221,7 +221,7 @@ class ExportConflictsTest {
                 false);
     }
 
-    private static MemberService.Spec exportedAt(MemberService.Spec spec, Optional<Instant> at) {
+    private static MemberService.Spec exportedAt(MemberService.Spec spec, Optional<Instant> exportTime) {
         return new MemberService.Spec(
                 spec.service(),
                 spec.cluster(),
@@ -235,7 +235,7 @@ class ExportConflictsTest {
                 spec.labels(),
                 spec.targetPorts(),
                 spec.sessionAffinitySeconds(),
-                at,
+                exportTime,
                 spec.servingSince(),
                 spec.drained(),
                 spec.exportedMetadata(),

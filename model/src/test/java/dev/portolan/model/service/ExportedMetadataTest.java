@@ -25,7 +25,7 @@ class ExportedMetadataTest {
         "t234567890t234567890t234567890t234567890t234567890t234567890123, gold, true, true",
         "t234567890t234567890t234567890t234567890t234567890t2345678901234, gold, false, false"
     })
-    void keepsWhatKubernetesTakesAndSaysWhatIsLeftOut(
+    void keepsValidEntriesAndReportsTheRest(
             String key, String value, boolean isLabel, boolean isAnnotation) {
         Document export =
                 Document.empty()
@@ -38,7 +38,7 @@ class ExportedMetadataTest {
 
         assertThat(metadata.labels()).isEqualTo(isLabel ? Map.of(key, value) : Map.of());
         assertThat(metadata.annotations()).isEqualTo(isAnnotation ? Map.of(key, value) : Map.of());
-        assertThat(ExportedMetadata.leftOut(export))
+        assertThat(ExportedMetadata.rejectedEntries(export))
                 .hasSize((isLabel ? 0 : 1) + (isAnnotation ? 0 : 1));
     }
 }

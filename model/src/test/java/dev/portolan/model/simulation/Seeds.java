@@ -17,50 +17,50 @@ public final class Seeds implements Iterable<Long> {
     /**
  * The system property that replays one seed.
  */
-    public static final String ONE = "portolan.seed";
+    public static final String SINGLE_SEED_PROPERTY = "portolan.seed";
 
     /**
  * The system property that sets the last seed.
  */
-    public static final String MANY = "portolan.seeds";
+    public static final String LAST_SEED_PROPERTY = "portolan.seeds";
 
     /**
  * The system property that sets the first seed.
  */
-    public static final String FIRST = "portolan.first";
+    public static final String FIRST_SEED_PROPERTY = "portolan.first";
 
-    private static final int USUAL = 200;
+    private static final int DEFAULT_SEED_COUNT = 200;
 
-    private final Optional<Long> one;
-    private final Optional<Long> many;
-    private final long first;
-    private final int atLeast;
-    private final Duration time;
-    private final LongSupplier nanos;
-    private int taken;
+    private final Optional<Long> singleSeed;
+    private final Optional<Long> lastSeed;
+    private final long firstSeed;
+    private final int minCount;
+    private final Duration timeBudget;
+    private final LongSupplier nanoClock;
+    private int usedCount;
 
     Seeds(
-            Optional<Long> one,
-            Optional<Long> many,
-            long first,
-            int atLeast,
-            Duration time,
-            LongSupplier nanos) {
-        this.one = one;
-        this.many = many;
-        this.first = first;
-        this.atLeast = atLeast;
-        this.time = time;
-        this.nanos = nanos;
+            Optional<Long> singleSeed,
+            Optional<Long> lastSeed,
+            long firstSeed,
+            int minCount,
+            Duration timeBudget,
+            LongSupplier nanoClock) {
+        this.singleSeed = singleSeed;
+        this.lastSeed = lastSeed;
+        this.firstSeed = firstSeed;
+        this.minCount = minCount;
+        this.timeBudget = timeBudget;
+        this.nanoClock = nanoClock;
     }
 
-    public static Seeds of(int atLeast, Duration time) {
+    public static Seeds of(int minCount, Duration timeBudget) {
         return new Seeds(
-                Optional.ofNullable(Long.getLong(ONE)),
-                Optional.ofNullable(Long.getLong(MANY)),
-                Long.getLong(FIRST, 1),
-                atLeast,
-                time,
+                Optional.ofNullable(Long.getLong(SINGLE_SEED_PROPERTY)),
+                Optional.ofNullable(Long.getLong(LAST_SEED_PROPERTY)),
+                Long.getLong(FIRST_SEED_PROPERTY, 1),
+                minCount,
+                timeBudget,
                 System::nanoTime);
     }
 
@@ -68,45 +68,45 @@ public final class Seeds implements Iterable<Long> {
  * Returns the seeds for a property test, for use as a JUnit method source.
  */
     public static Stream<Long> all() {
-        return StreamSupport.stream(of(USUAL, Duration.ZERO).spliterator(), false);
+        return StreamSupport.stream(of(DEFAULT_SEED_COUNT, Duration.ZERO).spliterator(), false);
     }
 
     /**
  * Returns the number of seeds handed out so far.
  */
-    public int taken() {
-        return taken;
+    public int usedCount() {
+        return usedCount;
     }
 
     @Override
     public Iterator<Long> iterator() {
-        long start = nanos.getAsLong();
+        long startNanos = nanoClock.getAsLong();
         return new Iterator<>() {
-            private boolean sure;
+            private boolean nextAvailable;
 
             @Override
             public boolean hasNext() {
-                sure = sure || wantsMore(start);
-                return sure;
+                nextAvailable = nextAvailable || hasMoreSeeds(startNanos);
+                return nextAvailable;
             }
 
             @Override
             public Long next() {
                 if (!hasNext()) {
-                    throw new NoSuchElementException("after " + taken + " seeds");
+                    throw new NoSuchElementException("after " + usedCount + " seeds");
                 }
-                sure = false;
-                taken++;
-                return one.orElse(first + taken - 1);
+                nextAvailable = false;
+                usedCount++;
+                return singleSeed.orElse(firstSeed + usedCount - 1);
             }
         };
     }
 
-    private boolean wantsMore(long start) {
-        if (one.isPresent()) {
-            return taken == 0;
+    private boolean hasMoreSeeds(long startNanos) {
+        if (singleSeed.isPresent()) {
+            return usedCount == 0;
         }
-        return many.map(last -> first + taken <= last)
-                .orElseGet(() -> taken < atLeast || nanos.getAsLong() - start < time.toNanos());
+        return lastSeed.map(last -> firstSeed + usedCount <= last)
+                .orElseGet(() -> usedCount < minCount || nanoClock.getAsLong() - startNanos < timeBudget.toNanos());
     }
 }

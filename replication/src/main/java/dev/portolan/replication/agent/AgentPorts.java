@@ -4,12 +4,12 @@ package dev.portolan.replication.agent;
  * The external dependencies of a volume agent.
  * @param member the API of the agent's own member cluster
  * @param leases the Lease API of the control cluster
- * @param running blocks the agent while its simulated machine is paused
+ * @param pauseBarrier blocks the agent while its simulated machine is paused
  */
 public record AgentPorts(
-        AgentApi member,
+        MemberVolumeApi member,
         LeaseApi leases,
-        ClaimFolders folders,
+        ClaimMounts directories,
         AgentNetwork network,
         AgentClock clock,
-        Running running) {}
+        PauseBarrier pauseBarrier) {}

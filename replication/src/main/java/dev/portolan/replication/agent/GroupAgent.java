@@ -7,10 +7,10 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.Manifest;
+import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.StagedGeneration;
-import dev.portolan.replication.mover.Hello;
-import dev.portolan.replication.mover.ReceiverRules;
+import dev.portolan.replication.mover.TransferHello;
+import dev.portolan.replication.mover.ReceiverPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,68 +30,68 @@ final class GroupAgent {
 
     private final ClusterName self;
     private final GroupName group;
-    private final GroupGate gate;
-    private final GroupLedger ledger;
-    private final Holdings holdings;
-    private final Cuts cuts;
-    private final Handover handover;
-    private final Outbox outbox;
-    private final LeaseKeeper leases;
+    private final GroupWriteGate gate;
+    private final DurableLedger ledger;
+    private final LocalGenerations generations;
+    private final GroupSnapshotter snapshotter;
+    private final VolumeHandover handover;
+    private final GenerationReplicator replicator;
+    private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile Optional<VolumeGroup> order = Optional.empty();
-    private volatile Epoch refused = Epoch.NONE;
+    private volatile Optional<VolumeGroup> desired = Optional.empty();
+    private volatile Epoch lastRejectedEpoch = Epoch.NONE;
     private volatile String message = "";
 
     GroupAgent(
             ClusterName self,
-            Ledger known,
-            Path folder,
+            EpochLedger initialLedger,
+            Path directory,
             AgentPorts ports,
-            FencedGate gates,
+            MemberWriteGate memberGate,
             VolumeAgentOptions options) {
         this.self = self;
-        group = GroupName.parse(known.group());
-        holdings = new Holdings(GenerationStore.open(group, folder));
-        gate = new GroupGate(Fence.closed(known), ports.clock(), options);
-        ledger = new GroupLedger(self, group, new LedgerFile(folder), gate, gates);
-        cuts = new Cuts(ports, gate, holdings);
-        handover = new Handover(ports, holdings);
-        outbox = new Outbox(self, holdings.store(), ports.network(), options);
-        leases = new LeaseKeeper(self, group, ports.leases(), ports.clock(), gate);
+        group = GroupName.parse(initialLedger.group());
+        generations = new LocalGenerations(GenerationStore.open(group, directory));
+        gate = new GroupWriteGate(WriteFence.closed(initialLedger), ports.clock(), options);
+        ledger = new DurableLedger(self, group, new LedgerFile(directory), gate, memberGate);
+        snapshotter = new GroupSnapshotter(ports, gate, generations);
+        handover = new VolumeHandover(ports, generations);
+        replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
+        leaseRenewer = new VolumeLeaseRenewer(self, group, ports.leases(), ports.clock(), gate);
     }
 
     GroupName group() {
         return group;
     }
 
-    Optional<VolumeGroup> order() {
-        return order;
+    Optional<VolumeGroup> desired() {
+        return desired;
     }
 
     /**
  * Returns the lease duration of the latest spec, at least one second.
  */
     Duration leaseDuration() {
-        return order.map(known -> Duration.ofSeconds(Math.max(1, known.spec().leaseSeconds())))
+        return desired.map(volumeGroup -> Duration.ofSeconds(Math.max(1, volumeGroup.spec().leaseSeconds())))
                 .orElse(Duration.ofSeconds(1));
     }
 
     /**
- * Records the latest VolumeGroup for the next {@link #work}. Ignores a spec with a stale epoch.
+ * Records the latest VolumeGroup for the next {@link #reconcile}. Ignores a spec with a stale epoch.
  */
-    void tell(VolumeGroup newest) {
-        Epoch seen = ledger.get().epochSeen();
-        if (newest.spec().epoch().compareTo(seen) >= 0) {
-            order = Optional.of(newest);
-        } else if (!refused.equals(newest.spec().epoch())) {
-            refused = newest.spec().epoch();
+    void setDesired(VolumeGroup newest) {
+        Epoch epochSeen = ledger.get().epochSeen();
+        if (newest.spec().epoch().compareTo(epochSeen) >= 0) {
+            desired = Optional.of(newest);
+        } else if (!lastRejectedEpoch.equals(newest.spec().epoch())) {
+            lastRejectedEpoch = newest.spec().epoch();
             LOG.warn(
                     "event=stale-spec-rejected member={} group={} epoch={} seen={}",
                     self,
                     group,
-                    refused,
-                    seen);
+                    lastRejectedEpoch,
+                    epochSeen);
         }
     }
 
@@ -103,11 +103,11 @@ final class GroupAgent {
  * Renews the lease if this member is the primary. Stops writes if the Lease shows a newer epoch.
  */
     void renewLease() {
-        Optional<Epoch> higher = leases.renew(leaseDuration());
-        if (higher.isPresent()) {
+        Optional<Epoch> newerEpoch = leaseRenewer.renew(leaseDuration());
+        if (newerEpoch.isPresent()) {
             lock.lock();
             try {
-                ledger.adopt(ledger.get().overtaken(higher.get()));
+                ledger.update(ledger.get().supersededBy(newerEpoch.get()));
             } finally {
                 lock.unlock();
             }
@@ -117,14 +117,14 @@ final class GroupAgent {
     /**
  * Applies the latest spec to the ledger and runs the next action. Failures appear in the status message.
  */
-    void work() {
+    void reconcile() {
         lock.lock();
         try {
-            holdings.check();
-            Optional<VolumeGroup> told = order;
-            if (told.isPresent()) {
-                ledger.adopt(ledger.get().obey(told.get().spec()));
-                message = work(told.get());
+            generations.verifyOnce();
+            Optional<VolumeGroup> volumeGroup = desired;
+            if (volumeGroup.isPresent()) {
+                ledger.update(ledger.get().applySpec(volumeGroup.get().spec()));
+                message = runNextAction(volumeGroup.get());
             }
         } catch (ReplicationException e) {
             LOG.warn(
@@ -141,40 +141,40 @@ final class GroupAgent {
         }
     }
 
-    private String work(VolumeGroup told) {
-        VolumeGroup.Spec spec = told.spec();
-        Ledger now = ledger.get();
-        switch (now.duty(spec.promote())) {
-            case Duty.Wait(String reason) -> {
+    private String runNextAction(VolumeGroup volumeGroup) {
+        VolumeGroup.Spec spec = volumeGroup.spec();
+        EpochLedger current = ledger.get();
+        switch (current.nextAction(spec.promote())) {
+            case AgentAction.Wait(String reason) -> {
                 return reason;
             }
-            case Duty.TakeOver() -> {
-                holdings.dropBeyond(spec);
-                ledger.adopt(now.wrote());
+            case AgentAction.PromoteInPlace() -> {
+                generations.dropDiverged(spec);
+                ledger.update(current.markAsWriter());
             }
-            case Duty.Promote(Generation from) -> {
-                handover.promote(told, now, from);
-                cuts.forget();
-                ledger.adopt(now.wrote());
+            case AgentAction.PromoteFromSnapshot(Generation from) -> {
+                handover.promote(volumeGroup, current, from);
+                snapshotter.resetInterval();
+                ledger.update(current.markAsWriter());
             }
-            case Duty.Serve() -> {
-                if (cuts.isDue(spec)) {
-                    cuts.cut(told, now.epochSeen());
+            case AgentAction.ServeAsPrimary() -> {
+                if (snapshotter.isDue(spec)) {
+                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen());
                 }
-                return outbox.send(spec.sendTo(), now.epochSeen());
+                return replicator.send(spec.sendTo(), current.epochSeen());
             }
-            case Duty.StepDown() -> {
-                if (!now.hasSteppedDown()) {
-                    ledger.adopt(now.steppedDown(cuts.cut(told, now.epochSeen())));
+            case AgentAction.StepDown() -> {
+                if (!current.hasSteppedDown()) {
+                    ledger.update(current.withStepDown(snapshotter.takeSnapshot(volumeGroup, current.epochSeen())));
                 }
-                return outbox.send(spec.sendTo(), now.epochSeen());
+                return replicator.send(spec.sendTo(), current.epochSeen());
             }
-            case Duty.Settle(Epoch wrote) -> {
-                handover.keepWhatMayBeLost(told, now);
-                ledger.adopt(now.wroteNothing());
-                holdings.dropBeyond(spec);
+            case AgentAction.PreserveDivergence(Epoch writerEpoch) -> {
+                handover.preserveDivergence(volumeGroup, current);
+                ledger.update(current.clearWriter());
+                generations.dropDiverged(spec);
             }
-            case Duty.Follow() -> holdings.dropBeyond(spec);
+            case AgentAction.ServeAsSecondary() -> generations.dropDiverged(spec);
         }
         return "";
     }
@@ -182,56 +182,56 @@ final class GroupAgent {
     /**
  * Accepts or rejects a transfer that a peer offers.
  */
-    ReceiverRules.Ruling rule(Hello hello) {
+    ReceiverPolicy.Decision admit(TransferHello hello) {
         return admission()
-                .refusal(hello)
-                .<ReceiverRules.Ruling>map(ReceiverRules.Refused::new)
+                .rejectionReason(hello)
+                .<ReceiverPolicy.Decision>map(ReceiverPolicy.Refused::new)
                 .orElseGet(() ->
-                        new ReceiverRules.Admitted(
-                                holdings.store(), staged -> commit(hello, staged)));
+                        new ReceiverPolicy.Admitted(
+                                generations.store(), staged -> commit(hello, staged)));
     }
 
-    private Admission admission() {
-        return new Admission(
+    private TransferAdmission admission() {
+        return new TransferAdmission(
                 self,
                 ledger.get(),
-                order.flatMap(told -> told.spec().primary()),
-                holdings.newest().map(Manifest::id));
+                desired.flatMap(volumeGroup -> volumeGroup.spec().primary()),
+                generations.newest().map(GenerationManifest::id));
     }
 
-    private Optional<String> commit(Hello hello, StagedGeneration staged) {
+    private Optional<String> commit(TransferHello hello, StagedGeneration staged) {
         lock.lock();
         try {
-            Optional<String> refusal = admission().refusal(hello);
-            if (refusal.isEmpty()) {
-                holdings.keep(staged);
+            Optional<String> rejection = admission().rejectionReason(hello);
+            if (rejection.isEmpty()) {
+                generations.commit(staged);
             }
-            return refusal;
+            return rejection;
         } finally {
             lock.unlock();
         }
     }
 
     VolumeGroup.Status status(int receiverPort) {
-        Ledger now = ledger.get();
-        Optional<Manifest> newest = holdings.newest();
-        Optional<String> denial = now.isWriter() ? gate.denial() : Optional.empty();
+        EpochLedger current = ledger.get();
+        Optional<GenerationManifest> newest = generations.newest();
+        Optional<String> denial = current.isWriter() ? gate.denialReason() : Optional.empty();
         return new VolumeGroup.Status(
-                now.epochSeen(),
-                now.isWriter() && denial.isEmpty(),
+                current.epochSeen(),
+                current.isWriter() && denial.isEmpty(),
                 newest.map(manifest -> manifest.id().number()).orElse(Generation.NONE),
-                newest.map(Manifest::cutTime),
-                newest.isPresent() && holdings.isVerified(),
-                outbox.acknowledged(),
+                newest.map(GenerationManifest::snapshotTime),
+                newest.isPresent() && generations.isVerified(),
+                replicator.acknowledged(),
                 receiverPort,
-                words(denial),
+                statusMessage(denial),
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
-                now.stepDown());
+                current.stepDown());
     }
 
-    private String words(Optional<String> denial) {
-        String now = message.isEmpty() ? denial.orElse("") : message;
-        String kept = handover.divergence();
-        return now.isEmpty() || kept.isEmpty() ? now + kept : now + "; " + kept;
+    private String statusMessage(Optional<String> denial) {
+        String problem = message.isEmpty() ? denial.orElse("") : message;
+        String divergence = handover.divergenceMessage();
+        return problem.isEmpty() || divergence.isEmpty() ? problem + divergence : problem + "; " + divergence;
     }
 }

@@ -12,16 +12,16 @@ public interface LeaseApi {
     /**
  * Reads a group's lease, or returns empty if it does not exist.
  */
-    Optional<Held> find(GroupName group);
+    Optional<VersionedLease> find(GroupName group);
 
     /**
  * Replaces the lease if it is still at the given version.
  * @return the new version, or empty on a conflict
  */
-    Optional<Held> renew(Held known, VolumeLease lease);
+    Optional<VersionedLease> renew(VersionedLease current, VolumeLease lease);
 
     /**
  * A lease and its opaque Kubernetes resourceVersion.
  */
-    record Held(VolumeLease lease, String resourceVersion) {}
+    record VersionedLease(VolumeLease lease, String resourceVersion) {}
 }

@@ -3,7 +3,7 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.Disk;
+import dev.portolan.replication.generation.DurableFileOps;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,23 +11,23 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The file that stores a {@link Ledger}. Writes replace it atomically.
+ * The file that stores a {@link EpochLedger}. Writes replace it atomically.
  */
 final class LedgerFile {
     static final String NAME = "ledger.json";
     private final Path file;
 
-    LedgerFile(Path folder) {
-        file = folder.resolve(NAME);
+    LedgerFile(Path directory) {
+        file = directory.resolve(NAME);
     }
 
-    Optional<Ledger> read() {
+    Optional<EpochLedger> read() {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    Json.read(Document.parse(Files.readAllBytes(file)).node(), Ledger.class));
+                    Json.read(Document.parse(Files.readAllBytes(file)).node(), EpochLedger.class));
         } catch (IOException e) {
             throw new ReplicationException("cannot read " + file, e);
         }
@@ -36,9 +36,9 @@ final class LedgerFile {
     /**
  * Writes the ledger and returns once it is durable.
  */
-    void write(Ledger ledger) {
+    void write(EpochLedger ledger) {
         try {
-            Disk.replace(file, Json.document(ledger).toBytes());
+            DurableFileOps.replaceAtomically(file, Json.document(ledger).toBytes());
         } catch (IOException e) {
             throw new ReplicationException("cannot write " + file, e);
         }

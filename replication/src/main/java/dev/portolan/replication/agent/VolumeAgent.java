@@ -6,8 +6,8 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.mover.GenerationReceiver;
-import dev.portolan.replication.mover.Hello;
-import dev.portolan.replication.mover.ReceiverRules;
+import dev.portolan.replication.mover.TransferHello;
+import dev.portolan.replication.mover.ReceiverPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,27 +31,27 @@ import java.util.stream.Stream;
  */
 public final class VolumeAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeAgent.class);
-    private static final Duration STATUS_PACE = Duration.ofSeconds(1);
+    private static final Duration MIN_STATUS_INTERVAL = Duration.ofSeconds(1);
 
     private final ClusterName self;
     private final AgentPorts ports;
-    private final Path data;
+    private final Path dataDirectory;
     private final VolumeAgentOptions options;
-    private final FencedGate gate = new FencedGate();
+    private final MemberWriteGate gate = new MemberWriteGate();
     private final Map<GroupName, GroupAgent> groups = new ConcurrentHashMap<>();
-    private final Rounds rounds;
+    private final AgentLoops loops;
     private final ServerSocket listener;
     private final GenerationReceiver receiver;
     private final int advertisedPort;
 
-    private VolumeAgent(ClusterName self, AgentPorts ports, Path data, VolumeAgentOptions options) {
+    private VolumeAgent(ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
         this.self = self;
         this.ports = ports;
-        this.data = data;
+        this.dataDirectory = dataDirectory;
         this.options = options;
-        rounds = new Rounds("volume-agent-" + self, ports.running(), options.poll());
+        loops = new AgentLoops("volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
         try {
-            Files.createDirectories(data);
+            Files.createDirectories(dataDirectory);
             listener = ports.network().listen();
         } catch (IOException e) {
             throw new ReplicationException("the volume agent of " + self + " cannot start", e);
@@ -59,20 +59,20 @@ public final class VolumeAgent implements AutoCloseable {
         advertisedPort = ports.network().advertisedPort(listener);
         receiver =
                 GenerationReceiver.start(
-                        listener, this::rule, options.key(), options.transferTimeout());
+                        listener, this::admit, options.key(), options.transferTimeout());
     }
 
     /**
  * Starts the agent, and returns once the gate reflects the persisted state.
- * @param data a persistent directory for the agent's exclusive use
+ * @param dataDirectory a persistent directory for the agent's exclusive use
  * @throws ReplicationException if the directory or the listener cannot be opened
  */
     public static VolumeAgent start(
-            ClusterName self, AgentPorts ports, Path data, VolumeAgentOptions options) {
-        var agent = new VolumeAgent(self, ports, data, options);
+            ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
+        var agent = new VolumeAgent(self, ports, dataDirectory, options);
         try {
-            agent.reopen();
-            agent.rounds.repeat("poll", agent::readOrders);
+            agent.recoverGroups();
+            agent.loops.repeat("poll", agent::pollVolumeGroups);
         } catch (ReplicationException e) {
             agent.close();
             throw e;
@@ -94,101 +94,101 @@ public final class VolumeAgent implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    private void reopen() {
-        try (Stream<Path> folders = Files.list(data)) {
-            for (Path folder : folders.toList()) {
-                new LedgerFile(folder).read().ifPresent(ledger -> open(ledger, folder));
+    private void recoverGroups() {
+        try (Stream<Path> directories = Files.list(dataDirectory)) {
+            for (Path directory : directories.toList()) {
+                new LedgerFile(directory).read().ifPresent(ledger -> startGroup(ledger, directory));
             }
         } catch (IOException e) {
-            throw new ReplicationException("cannot read " + data, e);
+            throw new ReplicationException("cannot read " + dataDirectory, e);
         }
     }
 
-    private GroupAgent open(Ledger ledger, Path folder) {
-        var group = new GroupAgent(self, ledger, folder, ports, gate, options);
+    private GroupAgent startGroup(EpochLedger ledger, Path directory) {
+        var group = new GroupAgent(self, ledger, directory, ports, gate, options);
         groups.put(group.group(), group);
-        rounds.repeat("reconcile-" + group.group(), () -> work(group));
-        rounds.repeat("lease-" + group.group(), renewal(group));
-        rounds.repeat("status-" + group.group(), report(group));
+        loops.repeat("reconcile-" + group.group(), () -> reconcile(group));
+        loops.repeat("lease-" + group.group(), leaseRenewalTask(group));
+        loops.repeat("status-" + group.group(), statusTask(group));
         return group;
     }
 
-    private Duration readOrders() {
+    private Duration pollVolumeGroups() {
         try {
-            for (VolumeGroup order : ports.member().groups()) {
-                tell(order);
+            for (VolumeGroup volumeGroup : ports.member().listGroups()) {
+                dispatch(volumeGroup);
             }
         } catch (ReplicationException e) {
             LOG.debug("event=volume-group-list-failed member={} reason=\"{}\"", self, e.getMessage());
         }
-        return options.poll();
+        return options.pollInterval();
     }
 
-    private void tell(VolumeGroup order) {
+    private void dispatch(VolumeGroup volumeGroup) {
         try {
-            GroupName name = GroupName.parse(order.spec().group());
-            GroupAgent known = groups.get(name);
-            if (known == null) {
-                Path folder =
-                        data.resolve(
+            GroupName name = GroupName.parse(volumeGroup.spec().group());
+            GroupAgent agent = groups.get(name);
+            if (agent == null) {
+                Path directory =
+                        dataDirectory.resolve(
                                 name.namespace() + "_" + name.application() + "_" + name.group());
-                known = open(Ledger.blank(name.toString(), order.namespace()), folder);
+                agent = startGroup(EpochLedger.initial(name.toString(), volumeGroup.namespace()), directory);
             }
-            known.tell(order);
+            agent.setDesired(volumeGroup);
         } catch (IllegalArgumentException | ReplicationException e) {
             LOG.warn(
                     "event=volume-group-rejected member={} object={}/{} reason=\"{}\"",
                     self,
-                    order.namespace(),
-                    order.name(),
+                    volumeGroup.namespace(),
+                    volumeGroup.name(),
                     e.getMessage());
         }
     }
 
-    private Duration work(GroupAgent group) {
-        group.work();
-        return options.poll();
+    private Duration reconcile(GroupAgent group) {
+        group.reconcile();
+        return options.pollInterval();
     }
 
     /**
  * Returns the task that renews a group's lease. It logs only when the outcome changes.
  */
-    private Supplier<Duration> renewal(GroupAgent group) {
-        var failure = new AtomicReference<>("");
+    private Supplier<Duration> leaseRenewalTask(GroupAgent group) {
+        var lastError = new AtomicReference<>("");
         return () -> {
-            String now = "";
+            String error = "";
             try {
                 group.renewLease();
             } catch (ReplicationException e) {
-                now = String.valueOf(e.getMessage());
+                error = String.valueOf(e.getMessage());
             }
-            if (!failure.getAndSet(now).equals(now)) {
+            if (!lastError.getAndSet(error).equals(error)) {
                 LOG.info(
                         "event={} member={} group={} reason=\"{}\"",
-                        now.isEmpty() ? "lease-renewed-again" : "lease-not-renewed",
+                        error.isEmpty() ? "lease-renewed-again" : "lease-not-renewed",
                         self,
                         group.group(),
-                        now);
+                        error);
             }
-            boolean calm = now.isEmpty() && group.holdsLease();
-            return calm ? group.leaseDuration().dividedBy(4) : options.poll();
+            boolean healthy = error.isEmpty() && group.holdsLease();
+            return healthy ? group.leaseDuration().dividedBy(4) : options.pollInterval();
         };
     }
 
     /**
  * Returns the task that writes a group's status when it has changed.
  */
-    private Supplier<Duration> report(GroupAgent group) {
-        var written = new AtomicReference<>(VolumeGroup.Status.EMPTY);
+    private Supplier<Duration> statusTask(GroupAgent group) {
+        var lastWritten = new AtomicReference<>(VolumeGroup.Status.EMPTY);
         return () -> {
             VolumeGroup.Status status = group.status(advertisedPort);
-            Optional<VolumeGroup> order = group.order();
-            if (order.isEmpty() || status.equals(written.get())) {
-                return options.poll();
+            Optional<VolumeGroup> volumeGroup = group.desired();
+            if (volumeGroup.isEmpty() || status.equals(lastWritten.get())) {
+                return options.pollInterval();
             }
             try {
-                ports.member().writeStatus(order.get(), status);
-                written.set(status);
+                ports.member().writeStatus(volumeGroup.get(), status);
+                lastWritten.set(status);
             } catch (ReplicationException e) {
                 LOG.debug(
                         "event=status-update-failed member={} group={} reason=\"{}\"",
@@ -196,20 +196,20 @@ public final class VolumeAgent implements AutoCloseable {
                         group.group(),
                         e.getMessage());
             }
-            return STATUS_PACE;
+            return MIN_STATUS_INTERVAL;
         };
     }
 
-    private ReceiverRules.Ruling rule(Hello hello) {
+    private ReceiverPolicy.Decision admit(TransferHello hello) {
         GroupAgent group = groups.get(hello.group());
         return group == null
-                ? new ReceiverRules.Refused(self + " has no VolumeGroup for " + hello.group())
-                : group.rule(hello);
+                ? new ReceiverPolicy.Refused(self + " has no VolumeGroup for " + hello.group())
+                : group.admit(hello);
     }
 
     @Override
     public void close() {
         receiver.close();
-        rounds.close();
+        loops.close();
     }
 }

@@ -7,16 +7,16 @@ import java.util.Optional;
 
 /**
  * Options of a volume agent.
- * @param poll the time between reads of the VolumeGroup objects
+ * @param pollInterval the time between reads of the VolumeGroup objects
  * @param writeMargin the time before lease expiry in which no write may start
- * @param freezeLimit the time that a write waits for a snapshot before it is denied
+ * @param freezeTimeout the time that a write waits for a snapshot before it is denied
  * @param transferTimeout the idle timeout of a transfer
  * @param key the key with which agents authenticate each other; if empty, any client that reaches the port is trusted
  */
 public record VolumeAgentOptions(
-        Duration poll,
+        Duration pollInterval,
         Duration writeMargin,
-        Duration freezeLimit,
+        Duration freezeTimeout,
         Duration transferTimeout,
         Optional<SharedKey> key) {
     public static final VolumeAgentOptions DEFAULTS =
@@ -40,6 +40,6 @@ public record VolumeAgentOptions(
 
     public VolumeAgentOptions withKey(SharedKey newKey) {
         return new VolumeAgentOptions(
-                poll, writeMargin, freezeLimit, transferTimeout, Optional.of(newKey));
+                pollInterval, writeMargin, freezeTimeout, transferTimeout, Optional.of(newKey));
     }
 }

@@ -12,15 +12,15 @@ import java.util.regex.Pattern;
  * The identity of a snapshot generation. Includes the epoch, because different primaries may use the same number. Ordered by epoch, then by number.
  */
 public record GenerationId(Epoch epoch, Generation number) implements Comparable<GenerationId> {
-    private static final Pattern FOLDER = Pattern.compile("e(\\d+)-g(\\d+)");
+    private static final Pattern DIRECTORY_NAME = Pattern.compile("e(\\d+)-g(\\d+)");
     private static final Comparator<GenerationId> ORDER =
             Comparator.comparing(GenerationId::epoch).thenComparing(GenerationId::number);
 
     /**
  * Parses a name such as {@code e5-g41}, or returns empty if it has another form.
  */
-    static Optional<GenerationId> parse(String folder) {
-        Matcher matcher = FOLDER.matcher(folder);
+    static Optional<GenerationId> parse(String directoryName) {
+        Matcher matcher = DIRECTORY_NAME.matcher(directoryName);
         return matcher.matches()
                 ? Optional.of(
                         new GenerationId(

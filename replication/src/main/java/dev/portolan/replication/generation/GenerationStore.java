@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /**
  * The on-disk store of one volume group's snapshot generations on one member. Each has {@code e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}.
  * 
- * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal is also a rename, so a power loss never leaves a partial generation. Generations are immutable. The store retains the newest {@link #KEPT}, and the last corrupt one as {@code damaged-e5-g41} for inspection.
+ * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal is also a rename, so a power loss never leaves a partial generation. Generations are immutable. The store retains the newest {@link #RETAINED_GENERATIONS}, and the last corrupt one as {@code damaged-e5-g41} for inspection.
  * 
  * <p>Thread-safe. Throws {@link ReplicationException} on I/O errors.
  */
@@ -29,23 +29,23 @@ public final class GenerationStore {
     /**
  * The number of generations that pruning retains.
  */
-    public static final int KEPT = 2;
+    public static final int RETAINED_GENERATIONS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(GenerationStore.class);
 
     private final GroupName group;
-    private final GenerationFolders folders;
+    private final GenerationLayout layout;
 
     /** Guarded by this. */
-    private final TreeMap<GenerationId, Manifest> complete;
+    private final TreeMap<GenerationId, GenerationManifest> complete;
 
     /** Guarded by this. */
-    private final Map<GenerationId, Integer> pins = new HashMap<>();
+    private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
 
     private GenerationStore(
-            GroupName group, GenerationFolders folders, Map<GenerationId, Manifest> complete) {
+            GroupName group, GenerationLayout layout, Map<GenerationId, GenerationManifest> complete) {
         this.group = group;
-        this.folders = folders;
+        this.layout = layout;
         this.complete = new TreeMap<>(complete);
     }
 
@@ -53,9 +53,9 @@ public final class GenerationStore {
  * Opens the store in {@code root}, and cleans up after a crash.
  */
     public static GenerationStore open(GroupName group, Path root) {
-        var folders = new GenerationFolders(group, root);
+        var layout = new GenerationLayout(group, root);
         try {
-            return new GenerationStore(group, folders, folders.open());
+            return new GenerationStore(group, layout, layout.recover());
         } catch (IOException e) {
             throw new ReplicationException("cannot open the generations in " + root, e);
         }
@@ -68,14 +68,14 @@ public final class GenerationStore {
     /**
  * Returns the newest complete generation.
  */
-    public synchronized Optional<Manifest> newest() {
+    public synchronized Optional<GenerationManifest> newest() {
         return complete.isEmpty() ? Optional.empty() : Optional.of(complete.lastEntry().getValue());
     }
 
     /**
  * Returns the generation with this number; if there are several, the one with the highest epoch.
  */
-    public synchronized Optional<Manifest> find(Generation number) {
+    public synchronized Optional<GenerationManifest> find(Generation number) {
         return complete.descendingMap().values().stream()
                 .filter(manifest -> manifest.id().number().equals(number))
                 .findFirst();
@@ -86,7 +86,7 @@ public final class GenerationStore {
  */
     public synchronized Optional<Pin> pinNewest() {
         return newest().map(manifest -> {
-            pins.merge(manifest.id(), 1, Integer::sum);
+            pinCounts.merge(manifest.id(), 1, Integer::sum);
             return new Pin(manifest);
         });
     }
@@ -95,20 +95,20 @@ public final class GenerationStore {
  * A handle that protects a generation from pruning until it is closed.
  */
     public final class Pin implements AutoCloseable {
-        private final Manifest manifest;
+        private final GenerationManifest manifest;
 
-        private Pin(Manifest manifest) {
+        private Pin(GenerationManifest manifest) {
             this.manifest = manifest;
         }
 
-        public Manifest manifest() {
+        public GenerationManifest manifest() {
             return manifest;
         }
 
         @Override
         public void close() {
             synchronized (GenerationStore.this) {
-                pins.computeIfPresent(manifest.id(), (id, count) -> count == 1 ? null : count - 1);
+                pinCounts.computeIfPresent(manifest.id(), (id, count) -> count == 1 ? null : count - 1);
             }
         }
     }
@@ -116,20 +116,20 @@ public final class GenerationStore {
     /**
  * Returns the path of a file in a complete generation.
  */
-    public Path file(GenerationId id, Entry.Content entry) {
-        return GenerationFolders.place(folders.folder(id), entry);
+    public Path file(GenerationId id, ManifestEntry.RegularFile entry) {
+        return GenerationLayout.contentPath(layout.directory(id), entry);
     }
 
     /**
  * Copies the volumes into a staging directory. The caller freezes writes during this call, and can resume them before {@link StagedGeneration#commit}.
- * @param claims the volume directories, by claim name
+ * @param claimDirectories the volume directories, by claim name
  */
-    public StagedGeneration stage(GenerationId id, Instant cutTime, Map<String, Path> claims) {
-        Path staging = newStaging(id);
+    public StagedGeneration stageSnapshot(GenerationId id, Instant snapshotTime, Map<String, Path> claimDirectories) {
+        Path staging = createStagingDirectory(id);
         try {
-            List<Entry> entries =
-                    new VolumeFolders(claims).copyTo(staging.resolve(GenerationFolders.CONTENT));
-            return new StagedGeneration(this, staging, new Manifest(group, id, cutTime, entries));
+            List<ManifestEntry> entries =
+                    new LiveVolumes(claimDirectories).copyTo(staging.resolve(GenerationLayout.CONTENT));
+            return new StagedGeneration(this, staging, new GenerationManifest(group, id, snapshotTime, entries));
         } catch (IOException | IllegalArgumentException e) {
             discard(staging);
             throw new ReplicationException("cannot take snapshot " + id + " of " + group, e);
@@ -139,24 +139,24 @@ public final class GenerationStore {
     /**
  * Creates an empty staging directory for a generation that is being received.
  */
-    public StagedGeneration begin(Manifest manifest) {
-        return new StagedGeneration(this, newStaging(manifest.id()), manifest);
+    public StagedGeneration stageIncoming(GenerationManifest manifest) {
+        return new StagedGeneration(this, createStagingDirectory(manifest.id()), manifest);
     }
 
     void commit(StagedGeneration staged) {
-        Manifest manifest = staged.manifest();
+        GenerationManifest manifest = staged.manifest();
         try {
             staged.makeDurable();
             synchronized (this) {
-                Optional<Manifest> held = Optional.ofNullable(complete.get(manifest.id()));
-                if (held.equals(Optional.of(manifest))) {
-                    discard(staged.folder());
+                Optional<GenerationManifest> existing = Optional.ofNullable(complete.get(manifest.id()));
+                if (existing.equals(Optional.of(manifest))) {
+                    discard(staged.directory());
                     return;
                 }
-                if (held.isPresent()) {
+                if (existing.isPresent()) {
                     drop(manifest.id());
                 }
-                folders.rename(staged.folder(), folders.folder(manifest.id()));
+                layout.rename(staged.directory(), layout.directory(manifest.id()));
                 complete.put(manifest.id(), manifest);
             }
         } catch (IOException e) {
@@ -166,9 +166,9 @@ public final class GenerationStore {
     }
 
     private synchronized void prune() {
-        int surplus = complete.size() - KEPT;
+        int surplus = complete.size() - RETAINED_GENERATIONS;
         for (GenerationId id : List.copyOf(complete.keySet()).subList(0, Math.max(0, surplus))) {
-            if (!pins.containsKey(id)) {
+            if (!pinCounts.containsKey(id)) {
                 try {
                     drop(id);
                 } catch (IOException e) {
@@ -180,14 +180,14 @@ public final class GenerationStore {
     }
 
     private void drop(GenerationId id) throws IOException {
-        folders.drop(id);
+        layout.delete(id);
         complete.remove(id);
     }
 
     /**
  * Durably deletes the generations of earlier epochs that are numbered above {@code floor}. The new primary started without them, so they are not part of its history.
  */
-    public synchronized void dropBeyond(Epoch epoch, Generation floor) {
+    public synchronized void dropDiverged(Epoch epoch, Generation floor) {
         try {
             for (GenerationId id : List.copyOf(complete.keySet())) {
                 if (id.epoch().compareTo(epoch) < 0 && id.number().compareTo(floor) > 0) {
@@ -203,10 +203,10 @@ public final class GenerationStore {
     /**
  * Moves a corrupt generation aside for inspection.
  */
-    public synchronized void dropDamaged(Manifest manifest) {
+    public synchronized void quarantine(GenerationManifest manifest) {
         try {
             if (complete.containsKey(manifest.id())) {
-                folders.setAside(manifest.id(), "content verification failed");
+                layout.quarantine(manifest.id(), "content verification failed");
                 complete.remove(manifest.id());
             }
         } catch (IOException e) {
@@ -215,11 +215,11 @@ public final class GenerationStore {
     }
 
     /** Checks every page of a complete generation against its digest. */
-    public void verify(Manifest manifest) {
+    public void verify(GenerationManifest manifest) {
         try {
-            for (Entry entry : manifest.entries()) {
-                if (entry instanceof Entry.Content content) {
-                    PageFiles.verify(file(manifest.id(), content), content);
+            for (ManifestEntry entry : manifest.entries()) {
+                if (entry instanceof ManifestEntry.RegularFile regularFile) {
+                    PageFiles.verify(file(manifest.id(), regularFile), regularFile);
                 }
             }
         } catch (IOException e) {
@@ -230,12 +230,12 @@ public final class GenerationStore {
 
     /**
  * Verifies a generation and replaces the volumes' content with it. Safe to repeat after an interruption.
- * @param claims the volume directories, by claim name
+ * @param claimDirectories the volume directories, by claim name
  */
-    public void install(Manifest manifest, Map<String, Path> claims) {
+    public void restore(GenerationManifest manifest, Map<String, Path> claimDirectories) {
         verify(manifest);
         try {
-            new VolumeFolders(claims).putBack(manifest.entries(), folders.folder(manifest.id()));
+            new LiveVolumes(claimDirectories).restore(manifest.entries(), layout.directory(manifest.id()));
         } catch (IOException e) {
             throw new ReplicationException("cannot restore " + manifest.id() + " of " + group, e);
         }
@@ -244,9 +244,9 @@ public final class GenerationStore {
     /**
  * Returns true if the current content of the volumes equals the manifest.
  */
-    public boolean isLive(Manifest manifest, Map<String, Path> claims) {
+    public boolean matchesVolumes(GenerationManifest manifest, Map<String, Path> claimDirectories) {
         try {
-            return new VolumeFolders(claims).read().equals(manifest.entries());
+            return new LiveVolumes(claimDirectories).scan().equals(manifest.entries());
         } catch (IOException e) {
             throw new ReplicationException("cannot read the volumes of " + group, e);
         }
@@ -256,30 +256,30 @@ public final class GenerationStore {
  * Copies the volumes to {@code divergence-eN} for manual recovery, unless that directory exists. The copy is never deleted automatically.
  * @return the divergence directory
  */
-    public Path keepDivergence(Epoch epoch, Instant now, Map<String, Path> claims) {
-        Path kept = folders.divergence(epoch);
-        if (Files.exists(kept)) {
-            return kept;
+    public Path preserveDivergence(Epoch epoch, Instant now, Map<String, Path> claimDirectories) {
+        Path target = layout.divergenceDirectory(epoch);
+        if (Files.exists(target)) {
+            return target;
         }
         try (StagedGeneration staged =
-                stage(new GenerationId(epoch, Generation.NONE), now, claims)) {
+                stageSnapshot(new GenerationId(epoch, Generation.NONE), now, claimDirectories)) {
             staged.makeDurable();
-            folders.rename(staged.folder(), kept);
-            return kept;
+            layout.rename(staged.directory(), target);
+            return target;
         } catch (IOException e) {
             throw new ReplicationException("cannot preserve the unreplicated writes of " + group, e);
         }
     }
 
-    private Path newStaging(GenerationId id) {
+    private Path createStagingDirectory(GenerationId id) {
         try {
-            return folders.newStaging(id.toString());
+            return layout.createStagingDirectory(id.toString());
         } catch (IOException e) {
             throw new ReplicationException("cannot write generations of " + group, e);
         }
     }
 
     void discard(Path staging) {
-        folders.discard(staging);
+        layout.discard(staging);
     }
 }

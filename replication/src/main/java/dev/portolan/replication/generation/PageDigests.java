@@ -14,92 +14,92 @@ import java.util.Arrays;
  */
 public final class PageDigests {
     /** The unit of comparison and of transfer, in bytes. */
-    public static final int PAGE = 16 * 1024;
+    public static final int PAGE_BYTES = 16 * 1024;
 
-    static final int WIDTH = 16;
+    static final int DIGEST_BYTES = 16;
 
     private static final Hasher128 HASHER = Hashing.xxh3_128();
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final long size;
+    private final long sizeBytes;
     private final byte[] digests;
 
     /**
- * @param size the file size
+ * @param sizeBytes the file size
  * @param digests the concatenated digests; the array is not copied
  */
-    PageDigests(long size, byte[] digests) {
-        if (size < 0 || digests.length != pages(size) * (long) WIDTH) {
+    PageDigests(long sizeBytes, byte[] digests) {
+        if (sizeBytes < 0 || digests.length != pageCount(sizeBytes) * (long) DIGEST_BYTES) {
             throw new IllegalArgumentException(
-                    "a file of " + size + " bytes cannot have " + digests.length / WIDTH + " page digests");
+                    "a file of " + sizeBytes + " bytes cannot have " + digests.length / DIGEST_BYTES + " page digests");
         }
-        this.size = size;
+        this.sizeBytes = sizeBytes;
         this.digests = digests;
     }
 
     /**
  * Returns the number of pages in a file of this size, including a partial last page.
  */
-    public static int pages(long size) {
-        return Math.toIntExact((size + PAGE - 1) / PAGE);
+    public static int pageCount(long sizeBytes) {
+        return Math.toIntExact((sizeBytes + PAGE_BYTES - 1) / PAGE_BYTES);
     }
 
-    public long size() {
-        return size;
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     public int count() {
-        return digests.length / WIDTH;
+        return digests.length / DIGEST_BYTES;
     }
 
     /**
- * Returns a page's length in bytes. Only the last page can be shorter than {@link #PAGE}.
+ * Returns a page's length in bytes. Only the last page can be shorter than {@link #PAGE_BYTES}.
  */
     public int length(int page) {
-        return (int) Math.min(PAGE, size - (long) page * PAGE);
+        return (int) Math.min(PAGE_BYTES, sizeBytes - (long) page * PAGE_BYTES);
     }
 
     /**
  * Returns true if the page has the same length and digest in both files.
  */
-    public boolean sameAt(int page, PageDigests other) {
+    public boolean isSamePage(int page, PageDigests other) {
         return page < other.count()
                 && length(page) == other.length(page)
                 && Arrays.equals(
                         digests,
-                        page * WIDTH,
-                        (page + 1) * WIDTH,
+                        page * DIGEST_BYTES,
+                        (page + 1) * DIGEST_BYTES,
                         other.digests,
-                        page * WIDTH,
-                        (page + 1) * WIDTH);
+                        page * DIGEST_BYTES,
+                        (page + 1) * DIGEST_BYTES);
     }
 
     /**
  * Returns the file offset just past a page.
  */
-    public long end(int page) {
-        return (long) page * PAGE + length(page);
+    public long endOffset(int page) {
+        return (long) page * PAGE_BYTES + length(page);
     }
 
     /**
  * Returns the total length in bytes of the pages in {@code [first, end)}.
  */
     public int length(int first, int end) {
-        return first == end ? 0 : (end - 1 - first) * PAGE + length(end - 1);
+        return first == end ? 0 : (end - 1 - first) * PAGE_BYTES + length(end - 1);
     }
 
     /**
  * Checks the pages in {@code [first, end)} against their digests, and returns the number that match before the first mismatch.
  * @param offset the position of page {@code first} in {@code content}
  */
-    public int matching(int first, int end, byte[] content, int offset) {
+    public int countMatching(int first, int end, byte[] content, int offset) {
         for (int page = first; page < end; page++) {
-            int from = offset + (page - first) * PAGE;
-            HashValue128 hash = HASHER.hashBytesTo128Bits(content, from, length(page));
-            int at = page * WIDTH;
-            if ((long) LONG.get(digests, at) != hash.getMostSignificantBits()
-                    || (long) LONG.get(digests, at + 8) != hash.getLeastSignificantBits()) {
+            int pageOffset = offset + (page - first) * PAGE_BYTES;
+            HashValue128 hash = HASHER.hashBytesTo128Bits(content, pageOffset, length(page));
+            int digestOffset = page * DIGEST_BYTES;
+            if ((long) LONG.get(digests, digestOffset) != hash.getMostSignificantBits()
+                    || (long) LONG.get(digests, digestOffset + 8) != hash.getLeastSignificantBits()) {
                 return page - first;
             }
         }
@@ -111,28 +111,28 @@ public final class PageDigests {
     }
 
     /**
- * Writes the {@link #WIDTH}-byte digest of one page to the start of the target array.
+ * Writes the {@link #DIGEST_BYTES}-byte digest of one page to the start of the target array.
  */
-    static void digest(byte[] content, int offset, int length, byte[] into) {
+    static void digest(byte[] content, int offset, int length, byte[] target) {
         HashValue128 hash = HASHER.hashBytesTo128Bits(content, offset, length);
-        LONG.set(into, 0, hash.getMostSignificantBits());
-        LONG.set(into, 8, hash.getLeastSignificantBits());
+        LONG.set(target, 0, hash.getMostSignificantBits());
+        LONG.set(target, 8, hash.getLeastSignificantBits());
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof PageDigests pages
-                && size == pages.size
+                && sizeBytes == pages.sizeBytes
                 && Arrays.equals(digests, pages.digests);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(digests) * 31 + Long.hashCode(size);
+        return Arrays.hashCode(digests) * 31 + Long.hashCode(sizeBytes);
     }
 
     @Override
     public String toString() {
-        return size + " bytes in " + count() + " pages";
+        return sizeBytes + " bytes in " + count() + " pages";
     }
 }

@@ -14,7 +14,7 @@ public final class PageFiles {
     /**
  * Pages per I/O call: enough to amortize the call, and few enough to stay in the CPU cache.
  */
-    public static final int RUN = 16;
+    public static final int BATCH_PAGES = 16;
 
     private PageFiles() {}
 
@@ -23,14 +23,14 @@ public final class PageFiles {
  * @return the number of bytes read
  * @throws EOFException if the file is too short
  */
-    public static int read(FileChannel file, PageDigests pages, int first, int end, byte[] into)
+    public static int read(FileChannel file, PageDigests pages, int first, int end, byte[] target)
             throws IOException {
         int length = pages.length(first, end);
-        ByteBuffer buffer = ByteBuffer.wrap(into, 0, length);
-        long position = (long) first * PageDigests.PAGE;
+        ByteBuffer buffer = ByteBuffer.wrap(target, 0, length);
+        long position = (long) first * PageDigests.PAGE_BYTES;
         while (buffer.hasRemaining()) {
             if (file.read(buffer, position + buffer.position()) < 0) {
-                int page = first + buffer.position() / PageDigests.PAGE;
+                int page = first + buffer.position() / PageDigests.PAGE_BYTES;
                 throw new EOFException("page " + page + " is truncated");
             }
         }
@@ -41,7 +41,7 @@ public final class PageFiles {
  * Writes consecutive pages at the offset of page {@code first}.
  */
     public static void write(FileChannel file, int first, ByteBuffer content) throws IOException {
-        long position = (long) first * PageDigests.PAGE;
+        long position = (long) first * PageDigests.PAGE_BYTES;
         while (content.hasRemaining()) {
             position += file.write(content, position);
         }
@@ -51,21 +51,21 @@ public final class PageFiles {
  * Verifies a file against its manifest entry.
  * @throws IOException if the size or a page digest does not match
  */
-    static void verify(Path path, Entry.Content entry) throws IOException {
+    static void verify(Path path, ManifestEntry.RegularFile entry) throws IOException {
         PageDigests pages = entry.pages();
-        byte[] run = new byte[RUN * PageDigests.PAGE];
+        byte[] buffer = new byte[BATCH_PAGES * PageDigests.PAGE_BYTES];
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-            if (file.size() != pages.size()) {
+            if (file.size() != pages.sizeBytes()) {
                 throw new IOException(
-                        entry.path() + " has " + file.size() + " bytes, not " + pages.size());
+                        entry.path() + " has " + file.size() + " bytes, not " + pages.sizeBytes());
             }
-            for (int first = 0; first < pages.count(); first += RUN) {
-                int end = Math.min(first + RUN, pages.count());
-                read(file, pages, first, end, run);
-                int good = first + pages.matching(first, end, run, 0);
-                if (good < end) {
+            for (int first = 0; first < pages.count(); first += BATCH_PAGES) {
+                int end = Math.min(first + BATCH_PAGES, pages.count());
+                read(file, pages, first, end, buffer);
+                int firstMismatch = first + pages.countMatching(first, end, buffer, 0);
+                if (firstMismatch < end) {
                     throw new IOException(
-                            "page " + good + " of " + entry.path() + " does not match its digest");
+                            "page " + firstMismatch + " of " + entry.path() + " does not match its digest");
                 }
             }
         }

@@ -11,61 +11,61 @@ import java.util.Set;
  */
 public final class StagedGeneration implements AutoCloseable {
     private final GenerationStore store;
-    private final Path folder;
-    private final Manifest manifest;
-    private final Syncer syncer = new Syncer();
-    private final Set<Path> durable = new HashSet<>();
+    private final Path directory;
+    private final GenerationManifest manifest;
+    private final ParallelFsync syncer = new ParallelFsync();
+    private final Set<Path> syncedFiles = new HashSet<>();
     private boolean committed;
 
-    StagedGeneration(GenerationStore store, Path folder, Manifest manifest) {
+    StagedGeneration(GenerationStore store, Path directory, GenerationManifest manifest) {
         this.store = store;
-        this.folder = folder;
+        this.directory = directory;
         this.manifest = manifest;
     }
 
-    public Manifest manifest() {
+    public GenerationManifest manifest() {
         return manifest;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     /**
  * Returns the staging path of a file, and creates its parent directories.
  */
-    public Path file(Entry.Content entry) throws IOException {
-        Path file = GenerationFolders.place(folder, entry);
-        Files.createDirectories(Disk.parent(file));
+    public Path file(ManifestEntry.RegularFile entry) throws IOException {
+        Path file = GenerationLayout.contentPath(directory, entry);
+        Files.createDirectories(DurableFileOps.parent(file));
         return file;
     }
 
     /**
  * Reuses a file of a committed generation by a hard link, which is safe because such files never change.
  */
-    public void link(Entry.Content entry, Path complete) throws IOException {
+    public void hardLink(ManifestEntry.RegularFile entry, Path existing) throws IOException {
         Path file = file(entry);
-        Files.createLink(file, complete);
-        durable.add(file);
+        Files.createLink(file, existing);
+        syncedFiles.add(file);
     }
 
     /**
  * Starts a background fsync of the data written to a file so far.
  */
-    public void written(Entry.Content entry) throws IOException {
-        syncer.begin(file(entry));
+    public void startSync(ManifestEntry.RegularFile entry) throws IOException {
+        syncer.submit(file(entry));
     }
 
     /**
  * Starts the final fsync of a fully written file.
  */
-    public void finished(Entry.Content entry) throws IOException {
-        written(entry);
-        durable.add(file(entry));
+    public void finishFile(ManifestEntry.RegularFile entry) throws IOException {
+        startSync(entry);
+        syncedFiles.add(file(entry));
     }
 
     /**
- * Syncs the generation, publishes it in the store, and prunes all but the newest {@link GenerationStore#KEPT}. If the store has an identical generation, that one stays.
+ * Syncs the generation, publishes it in the store, and prunes all but the newest {@link GenerationStore#RETAINED_GENERATIONS}. If the store has an identical generation, that one stays.
  */
     public void commit() {
         store.commit(this);
@@ -73,19 +73,19 @@ public final class StagedGeneration implements AutoCloseable {
     }
 
     void makeDurable() throws IOException {
-        Files.createDirectories(folder.resolve(GenerationFolders.CONTENT));
-        Path list = folder.resolve(GenerationFolders.MANIFEST);
-        Disk.replace(list, manifest.toBytes());
-        durable.add(list);
+        Files.createDirectories(directory.resolve(GenerationLayout.CONTENT));
+        Path manifestFile = directory.resolve(GenerationLayout.MANIFEST);
+        DurableFileOps.replaceAtomically(manifestFile, manifest.toBytes());
+        syncedFiles.add(manifestFile);
         syncer.await();
-        Disk.syncTree(folder, durable);
+        DurableFileOps.syncTree(directory, syncedFiles);
     }
 
     @Override
     public void close() {
-        syncer.settle();
+        syncer.awaitIdle();
         if (!committed) {
-            store.discard(folder);
+            store.discard(directory);
         }
     }
 }

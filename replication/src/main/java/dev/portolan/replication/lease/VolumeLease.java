@@ -23,8 +23,8 @@ import java.time.format.DateTimeFormatter;
  * @param duration the validity in whole seconds, counted from just before a renewal is sent
  */
 public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Duration duration) {
-    private static final String EPOCH = "portolan.dev/epoch";
-    private static final String GROUP = "portolan.dev/group";
+    private static final String EPOCH_ANNOTATION = "portolan.dev/epoch";
+    private static final String GROUP_ANNOTATION = "portolan.dev/group";
     private static final DateTimeFormatter MICRO_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -47,8 +47,8 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     public static VolumeLease read(Document document) {
         try {
             return new VolumeLease(
-                    GroupName.parse(document.annotations().getOrDefault(GROUP, "")),
-                    new Epoch(Long.parseLong(document.annotations().getOrDefault(EPOCH, ""))),
+                    GroupName.parse(document.annotations().getOrDefault(GROUP_ANNOTATION, "")),
+                    new Epoch(Long.parseLong(document.annotations().getOrDefault(EPOCH_ANNOTATION, ""))),
                     new ClusterName(document.text("spec", "holderIdentity")),
                     Duration.ofSeconds(document.at("spec", "leaseDurationSeconds").asLong()));
         } catch (IllegalArgumentException e) {
@@ -60,7 +60,7 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     /**
  * Returns a new Lease object with {@code now} as its renewal time.
  */
-    public Document document(Instant now) {
+    public Document toDocument(Instant now) {
         ObjectNode lease =
                 Json.mapper()
                         .createObjectNode()
@@ -71,25 +71,25 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
                 .put("namespace", key.namespace().name())
                 .put("name", key.name())
                 .putObject("annotations")
-                .put(EPOCH, epoch.toString())
-                .put(GROUP, group.toString());
-        return Document.owning(lease).edit(root -> renew(root, now));
+                .put(EPOCH_ANNOTATION, epoch.toString())
+                .put(GROUP_ANNOTATION, group.toString());
+        return Document.wrap(lease).edit(root -> writeSpec(root, now));
     }
 
     /**
  * Returns {@code current} with this lease's values and a new renewal time. Other fields are preserved.
  */
-    public Document over(Document current, Instant now) {
+    public Document mergeInto(Document current, Instant now) {
         return current.edit(root -> {
             root.withObject("/metadata")
                     .withObject("/annotations")
-                    .put(EPOCH, epoch.toString())
-                    .put(GROUP, group.toString());
-            renew(root, now);
+                    .put(EPOCH_ANNOTATION, epoch.toString())
+                    .put(GROUP_ANNOTATION, group.toString());
+            writeSpec(root, now);
         });
     }
 
-    private void renew(ObjectNode root, Instant now) {
+    private void writeSpec(ObjectNode root, Instant now) {
         root.withObject("/spec")
                 .put("holderIdentity", holder.value())
                 .put("leaseDurationSeconds", (int) duration.toSeconds())

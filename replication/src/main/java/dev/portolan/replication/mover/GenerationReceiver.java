@@ -1,7 +1,7 @@
 package dev.portolan.replication.mover;
 
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.Manifest;
+import dev.portolan.replication.generation.GenerationManifest;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,26 +32,26 @@ public final class GenerationReceiver implements AutoCloseable {
     /**
  * Further connections wait in the listen backlog.
  */
-    static final int CONNECTIONS = 16;
+    static final int MAX_CONNECTIONS = 16;
 
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
-    private static final int NEEDS_IN_FRAME = (1 << 20) / Need.WIDTH;
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(500);
+    private static final int MAX_RANGES_PER_FRAME = (1 << 20) / PageRange.ENCODED_BYTES;
 
     private final ServerSocket listener;
-    private final ReceiverRules rules;
-    private final Handshake handshake;
+    private final ReceiverPolicy policy;
+    private final MoverHandshake handshake;
     private final Duration timeout;
-    private final Semaphore slots = new Semaphore(CONNECTIONS);
-    private final Semaphore manifestBytes = new Semaphore(Manifest.LARGEST);
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
+    private final Semaphore manifestBudgetBytes = new Semaphore(GenerationManifest.MAX_BYTES);
+    private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
 
     private GenerationReceiver(
-            ServerSocket listener, ReceiverRules rules, Optional<SharedKey> key, Duration timeout) {
+            ServerSocket listener, ReceiverPolicy policy, Optional<SharedKey> key, Duration timeout) {
         this.listener = listener;
-        this.rules = rules;
+        this.policy = policy;
         this.timeout = timeout;
-        handshake = new Handshake(key);
+        handshake = new MoverHandshake(key);
         acceptor = Thread.ofVirtual().name("generation-receiver").unstarted(this::accept);
     }
 
@@ -60,8 +60,8 @@ public final class GenerationReceiver implements AutoCloseable {
  * @param timeout the idle timeout of a transfer
  */
     public static GenerationReceiver start(
-            ServerSocket listener, ReceiverRules rules, Optional<SharedKey> key, Duration timeout) {
-        var receiver = new GenerationReceiver(listener, rules, key, timeout);
+            ServerSocket listener, ReceiverPolicy policy, Optional<SharedKey> key, Duration timeout) {
+        var receiver = new GenerationReceiver(listener, policy, key, timeout);
         receiver.acceptor.start();
         return receiver;
     }
@@ -71,13 +71,13 @@ public final class GenerationReceiver implements AutoCloseable {
             try {
                 slots.acquire();
                 Socket socket = listener.accept();
-                open.add(socket);
+                openSockets.add(socket);
                 Thread.ofVirtual().name("generation-reception").start(() -> serve(socket));
             } catch (IOException e) {
                 slots.release();
                 if (!listener.isClosed()) {
                     LOG.warn("event=accept-failed reason=\"{}\"", e.getMessage());
-                    pause();
+                    backOff();
                 }
             } catch (InterruptedException e) {
                 return;
@@ -88,9 +88,9 @@ public final class GenerationReceiver implements AutoCloseable {
     /**
  * Avoids a busy loop when accept keeps failing, for example without free file descriptors.
  */
-    private void pause() {
+    private void backOff() {
         try {
-            Thread.sleep(AFTER_FAILURE);
+            Thread.sleep(ACCEPT_BACKOFF);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -98,14 +98,14 @@ public final class GenerationReceiver implements AutoCloseable {
 
     private void serve(Socket socket) {
         try (socket;
-                var late = new DeadlineOutput(socket, timeout)) {
+                var timedOutput = new WriteTimeoutOutputStream(socket, timeout)) {
             socket.setSoTimeout((int) timeout.toMillis());
             socket.setTcpNoDelay(true);
             var in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-            var out = new DataOutputStream(new BufferedOutputStream(late));
-            try (var manifests = new ManifestReader(manifestBytes)) {
-                receive(in, out, manifests);
-            } catch (RefusedException e) {
+            var out = new DataOutputStream(new BufferedOutputStream(timedOutput));
+            try (var manifestReader = new ManifestFrameReader(manifestBudgetBytes)) {
+                receive(in, out, manifestReader);
+            } catch (TransferRefusedException e) {
                 LOG.info("event=generation-refused reason=\"{}\"", e.getMessage());
                 refuse(out, String.valueOf(e.getMessage()));
             } catch (ReplicationException e) {
@@ -115,35 +115,35 @@ public final class GenerationReceiver implements AutoCloseable {
         } catch (IOException e) {
             LOG.info("event=transfer-ended-early reason=\"{}\"", e.getMessage());
         } finally {
-            open.remove(socket);
+            openSockets.remove(socket);
             slots.release();
         }
     }
 
     private static void refuse(DataOutputStream out, String reason) throws IOException {
-        new Frame(Frame.Type.REFUSED, reason.getBytes(StandardCharsets.UTF_8)).write(out);
+        new MoverFrame(MoverFrame.Type.REFUSED, reason.getBytes(StandardCharsets.UTF_8)).write(out);
         out.flush();
     }
 
-    private void receive(DataInputStream in, DataOutputStream out, ManifestReader manifests)
+    private void receive(DataInputStream in, DataOutputStream out, ManifestFrameReader manifestReader)
             throws IOException {
         byte[] challenge = handshake.nonce();
-        new Frame(Frame.Type.CHALLENGE, challenge).write(out);
+        new MoverFrame(MoverFrame.Type.CHALLENGE, challenge).write(out);
         out.flush();
-        Handshake.Greeting greeting = handshake.read(challenge, Frame.expect(in, Frame.Type.HELLO));
-        Hello hello = greeting.hello();
-        switch (rules.rule(hello)) {
-            case ReceiverRules.Refused(String reason) -> throw new RefusedException(reason);
-            case ReceiverRules.Admitted admitted -> {
-                handshake.welcome(challenge, greeting.nonce()).write(out);
+        MoverHandshake.VerifiedHello verified = handshake.verifyHello(challenge, MoverFrame.expect(in, MoverFrame.Type.HELLO));
+        TransferHello hello = verified.hello();
+        switch (policy.admit(hello)) {
+            case ReceiverPolicy.Refused(String reason) -> throw new TransferRefusedException(reason);
+            case ReceiverPolicy.Admitted admitted -> {
+                handshake.welcomeFrame(challenge, verified.nonce()).write(out);
                 out.flush();
-                Manifest manifest = parseManifest(manifests.read(in), hello);
-                try (Reception reception = new Reception(admitted.store(), manifest)) {
-                    writeNeeds(out, reception.prepare(new Alive(out, timeout)));
-                    readPages(in, reception);
-                    Optional<String> refusal = admitted.commit().commit(reception.staged());
-                    if (refusal.isPresent()) {
-                        throw new RefusedException(refusal.get());
+                GenerationManifest manifest = parseManifest(manifestReader.read(in), hello);
+                try (GenerationAssembler assembler = new GenerationAssembler(admitted.store(), manifest)) {
+                    requestPages(out, assembler.reuseLocalPages(new KeepAliveSender(out, timeout)));
+                    readPages(in, assembler);
+                    Optional<String> rejection = admitted.committer().commit(assembler.staged());
+                    if (rejection.isPresent()) {
+                        throw new TransferRefusedException(rejection.get());
                     }
                 }
                 LOG.info(
@@ -151,20 +151,20 @@ public final class GenerationReceiver implements AutoCloseable {
                         hello.group(),
                         manifest.id(),
                         hello.sender(),
-                        manifest.size());
-                new Frame(Frame.Type.STORED, manifest.digest().getBytes(StandardCharsets.US_ASCII))
+                        manifest.contentBytes());
+                new MoverFrame(MoverFrame.Type.STORED, manifest.digest().getBytes(StandardCharsets.US_ASCII))
                         .write(out);
                 out.flush();
             }
         }
     }
 
-    private static Manifest parseManifest(byte[] bytes, Hello hello) throws IOException {
-        Manifest manifest = Manifest.parse(bytes);
+    private static GenerationManifest parseManifest(byte[] bytes, TransferHello hello) throws IOException {
+        GenerationManifest manifest = GenerationManifest.parse(bytes);
         if (!manifest.id().equals(hello.generation())
                 || !manifest.group().equals(hello.group())
                 || !manifest.id().epoch().equals(hello.epoch())) {
-            throw new RefusedException(
+            throw new TransferRefusedException(
                     "the sender announced " + hello.generation() + " of " + hello.group() + " but sent " + manifest.id() + " of " + manifest.group());
         }
         return manifest;
@@ -173,44 +173,44 @@ public final class GenerationReceiver implements AutoCloseable {
     /**
  * Sends empty NEED frames while local pages are compared, so that the sender does not time out.
  */
-    private static final class Alive implements Reception.Pulse {
+    private static final class KeepAliveSender implements GenerationAssembler.KeepAlive {
         private final DataOutputStream out;
-        private final Duration pace;
-        private long last = System.nanoTime();
+        private final Duration interval;
+        private long lastSentNanos = System.nanoTime();
 
-        Alive(DataOutputStream out, Duration timeout) {
+        KeepAliveSender(DataOutputStream out, Duration timeout) {
             this.out = out;
-            pace = timeout.dividedBy(4);
+            interval = timeout.dividedBy(4);
         }
 
         @Override
-        public void beat() throws IOException {
-            if (System.nanoTime() - last > pace.toNanos()) {
-                new Frame(Frame.Type.NEED, new byte[0]).write(out);
+        public void tick() throws IOException {
+            if (System.nanoTime() - lastSentNanos > interval.toNanos()) {
+                new MoverFrame(MoverFrame.Type.NEED, new byte[0]).write(out);
                 out.flush();
-                last = System.nanoTime();
+                lastSentNanos = System.nanoTime();
             }
         }
     }
 
-    private static void writeNeeds(DataOutputStream out, List<Need> needs) throws IOException {
-        for (int at = 0; at < needs.size(); at += NEEDS_IN_FRAME) {
-            List<Need> some = needs.subList(at, Math.min(needs.size(), at + NEEDS_IN_FRAME));
-            ByteBuffer payload = ByteBuffer.allocate(some.size() * Need.WIDTH);
-            some.forEach(need -> need.write(payload));
-            new Frame(Frame.Type.NEED, payload.array()).write(out);
+    private static void requestPages(DataOutputStream out, List<PageRange> ranges) throws IOException {
+        for (int start = 0; start < ranges.size(); start += MAX_RANGES_PER_FRAME) {
+            List<PageRange> batch = ranges.subList(start, Math.min(ranges.size(), start + MAX_RANGES_PER_FRAME));
+            ByteBuffer payload = ByteBuffer.allocate(batch.size() * PageRange.ENCODED_BYTES);
+            batch.forEach(range -> range.write(payload));
+            new MoverFrame(MoverFrame.Type.NEED, payload.array()).write(out);
         }
-        new Frame(Frame.Type.NEED_END, new byte[0]).write(out);
+        new MoverFrame(MoverFrame.Type.NEED_END, new byte[0]).write(out);
         out.flush();
     }
 
-    private static void readPages(DataInputStream in, Reception reception) throws IOException {
+    private static void readPages(DataInputStream in, GenerationAssembler assembler) throws IOException {
         while (true) {
-            Frame frame = Frame.read(in);
+            MoverFrame frame = MoverFrame.read(in);
             switch (frame.type()) {
-                case PAGES -> reception.take(Segment.parse(frame));
+                case PAGES -> assembler.writeSegment(PageSegment.parse(frame));
                 case COMMIT -> {
-                    reception.requireWhole();
+                    assembler.requireComplete();
                     return;
                 }
                 default -> throw new IOException("got " + frame.type() + " instead of PAGES");
@@ -221,7 +221,7 @@ public final class GenerationReceiver implements AutoCloseable {
     @Override
     public void close() {
         close(listener);
-        open.forEach(GenerationReceiver::close);
+        openSockets.forEach(GenerationReceiver::close);
         acceptor.interrupt();
     }
 

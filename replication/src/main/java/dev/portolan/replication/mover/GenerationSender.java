@@ -3,9 +3,9 @@ package dev.portolan.replication.mover;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.Entry;
+import dev.portolan.replication.generation.ManifestEntry;
 import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.Manifest;
+import dev.portolan.replication.generation.GenerationManifest;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -28,20 +28,20 @@ import java.util.TreeMap;
  * <p>The receiver gets the manifest and requests the pages it lacks, so the sender keeps no state about it. A retry sends the difference from the receiver's last complete generation. Memory use is the manifest, one bit per page, and one segment.
  */
 public final class GenerationSender {
-    private static final int CHUNK = 1 << 20;
+    private static final int MANIFEST_CHUNK_BYTES = 1 << 20;
 
     private final ClusterName self;
-    private final Handshake handshake;
+    private final MoverHandshake handshake;
 
     public GenerationSender(ClusterName self, Optional<SharedKey> key) {
         this.self = self;
-        handshake = new Handshake(key);
+        handshake = new MoverHandshake(key);
     }
 
     /**
  * The amount of data that a transfer sent.
  */
-    public record Sent(int pages, long bytesOnWire) {}
+    public record TransferStats(int pages, long bytesOnWire) {}
 
     /**
  * Sends a generation, and returns once the receiver has stored it durably and confirmed its digest.
@@ -49,8 +49,8 @@ public final class GenerationSender {
  * @param epoch the epoch in which this member is the primary
  * @throws ReplicationException if the transfer fails or is refused
  */
-    public Sent send(Socket socket, GenerationStore store, Manifest manifest, Epoch epoch) {
-        try (var out = new DeadlineOutput(socket, Duration.ofMillis(socket.getSoTimeout()))) {
+    public TransferStats send(Socket socket, GenerationStore store, GenerationManifest manifest, Epoch epoch) {
+        try (var out = new WriteTimeoutOutputStream(socket, Duration.ofMillis(socket.getSoTimeout()))) {
             var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
             return transfer(
                     in,
@@ -65,89 +65,89 @@ public final class GenerationSender {
         }
     }
 
-    private Sent transfer(
+    private TransferStats transfer(
             DataInputStream in,
             DataOutputStream out,
             GenerationStore store,
-            Manifest manifest,
+            GenerationManifest manifest,
             Epoch epoch)
             throws IOException {
-        byte[] challenge = Frame.expect(in, Frame.Type.CHALLENGE).payload();
+        byte[] challenge = MoverFrame.expect(in, MoverFrame.Type.CHALLENGE).payload();
         byte[] nonce = handshake.nonce();
         handshake
-                .hello(challenge, nonce, new Hello(manifest.group(), epoch, self, manifest.id()))
+                .helloFrame(challenge, nonce, new TransferHello(manifest.group(), epoch, self, manifest.id()))
                 .write(out);
         out.flush();
-        handshake.check(Frame.expect(in, Frame.Type.WELCOME), challenge, nonce);
+        handshake.verifyWelcome(MoverFrame.expect(in, MoverFrame.Type.WELCOME), challenge, nonce);
         sendManifest(out, manifest.toBytes());
-        Map<Integer, BitSet> needs = readNeeds(in, manifest);
+        Map<Integer, BitSet> requestedPages = readRequestedPages(in, manifest);
         int pages = 0;
-        try (var segments = new SegmentWriter(out)) {
-            for (var need : needs.entrySet()) {
-                var entry = (Entry.Content) manifest.entries().get(need.getKey());
+        try (var segments = new PageSegmentWriter(out)) {
+            for (var request : requestedPages.entrySet()) {
+                var entry = (ManifestEntry.RegularFile) manifest.entries().get(request.getKey());
                 try (FileChannel file =
                         FileChannel.open(
                                 store.file(manifest.id(), entry), StandardOpenOption.READ)) {
-                    segments.write(need.getKey(), entry, file, need.getValue());
+                    segments.write(request.getKey(), entry, file, request.getValue());
                 }
-                pages += need.getValue().cardinality();
+                pages += request.getValue().cardinality();
             }
         }
-        new Frame(Frame.Type.COMMIT, new byte[0]).write(out);
+        new MoverFrame(MoverFrame.Type.COMMIT, new byte[0]).write(out);
         out.flush();
-        String stored = Frame.expect(in, Frame.Type.STORED).text();
-        if (!stored.equals(manifest.digest())) {
+        String storedDigest = MoverFrame.expect(in, MoverFrame.Type.STORED).text();
+        if (!storedDigest.equals(manifest.digest())) {
             throw new IOException(
-                    "the receiver stored digest " + stored + "; expected " + manifest.digest());
+                    "the receiver stored digest " + storedDigest + "; expected " + manifest.digest());
         }
-        return new Sent(pages, out.size());
+        return new TransferStats(pages, out.size());
     }
 
     private static void sendManifest(DataOutputStream out, byte[] manifest) throws IOException {
-        for (int at = 0; at < manifest.length; at += CHUNK) {
-            int length = Math.min(CHUNK, manifest.length - at);
-            new Frame(
-                            Frame.Type.MANIFEST,
+        for (int offset = 0; offset < manifest.length; offset += MANIFEST_CHUNK_BYTES) {
+            int length = Math.min(MANIFEST_CHUNK_BYTES, manifest.length - offset);
+            new MoverFrame(
+                            MoverFrame.Type.MANIFEST,
                             ByteBuffer.allocate(4 + length)
                                     .putInt(manifest.length)
-                                    .put(manifest, at, length)
+                                    .put(manifest, offset, length)
                                     .array())
                     .write(out);
         }
         out.flush();
     }
 
-    private static Map<Integer, BitSet> readNeeds(DataInputStream in, Manifest manifest)
+    private static Map<Integer, BitSet> readRequestedPages(DataInputStream in, GenerationManifest manifest)
             throws IOException {
-        Map<Integer, BitSet> needs = new TreeMap<>();
+        Map<Integer, BitSet> requestedPages = new TreeMap<>();
         while (true) {
-            Frame frame = Frame.read(in);
+            MoverFrame frame = MoverFrame.read(in);
             switch (frame.type()) {
-                case NEED -> addNeeds(frame, manifest, needs);
+                case NEED -> addRequestedPages(frame, manifest, requestedPages);
                 case NEED_END -> {
-                    return needs;
+                    return requestedPages;
                 }
-                case REFUSED -> throw new RefusedException(frame.text());
+                case REFUSED -> throw new TransferRefusedException(frame.text());
                 default -> throw new IOException("got " + frame.type() + " instead of NEED");
             }
         }
     }
 
-    private static void addNeeds(Frame frame, Manifest manifest, Map<Integer, BitSet> needs)
+    private static void addRequestedPages(MoverFrame frame, GenerationManifest manifest, Map<Integer, BitSet> requestedPages)
             throws IOException {
-        ByteBuffer runs = frame.buffer();
-        while (runs.remaining() >= Need.WIDTH) {
-            Need need = Need.read(runs);
-            if (need.entry() < 0
-                    || need.entry() >= manifest.entries().size()
-                    || !(manifest.entries().get(need.entry()) instanceof Entry.Content content)
-                    || need.firstPage() < 0
-                    || need.count() < 1
-                    || (long) need.firstPage() + need.count() > content.pages().count()) {
+        ByteBuffer payload = frame.buffer();
+        while (payload.remaining() >= PageRange.ENCODED_BYTES) {
+            PageRange range = PageRange.read(payload);
+            if (range.entryIndex() < 0
+                    || range.entryIndex() >= manifest.entries().size()
+                    || !(manifest.entries().get(range.entryIndex()) instanceof ManifestEntry.RegularFile content)
+                    || range.firstPage() < 0
+                    || range.count() < 1
+                    || (long) range.firstPage() + range.count() > content.pages().count()) {
                 throw new IOException("the receiver requested pages that are not in the manifest");
             }
-            needs.computeIfAbsent(need.entry(), entry -> new BitSet())
-                    .set(need.firstPage(), need.firstPage() + need.count());
+            requestedPages.computeIfAbsent(range.entryIndex(), entry -> new BitSet())
+                    .set(range.firstPage(), range.firstPage() + range.count());
         }
     }
 }

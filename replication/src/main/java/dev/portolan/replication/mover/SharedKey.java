@@ -14,18 +14,18 @@ public final class SharedKey {
     /**
  * The minimum key length.
  */
-    public static final int MINIMUM = 16;
+    public static final int MIN_BYTES = 16;
 
     private static final String ALGORITHM = "HmacSHA256";
     private final SecretKeySpec key;
 
     public SharedKey(byte[] secret) {
-        if (secret.length < MINIMUM) {
+        if (secret.length < MIN_BYTES) {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
                             "the agents' shared key must have at least %d bytes, not %d",
-                            MINIMUM,
+                            MIN_BYTES,
                             secret.length));
         }
         key = new SecretKeySpec(secret, ALGORITHM);
@@ -44,7 +44,7 @@ public final class SharedKey {
         }
     }
 
-    boolean verifies(byte[] signature, byte[]... parts) {
+    boolean verify(byte[] signature, byte[]... parts) {
         return MessageDigest.isEqual(signature, sign(parts));
     }
 }

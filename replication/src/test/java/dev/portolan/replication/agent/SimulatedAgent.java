@@ -7,7 +7,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
-import dev.portolan.replication.ApplicationView.SeenLease;
+import dev.portolan.replication.ApplicationView.ObservedLease;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.lease.VolumeLease;
 
@@ -20,73 +20,73 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A volume agent for the fencing simulation: the real {@link Ledger} and {@link Fence} over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused agent does nothing, and handles pending responses when it resumes.
+ * A volume agent for the fencing simulation: the real {@link EpochLedger} and {@link WriteFence} over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused agent does nothing, and handles pending responses when it resumes.
  */
 public final class SimulatedAgent {
-    private static final Duration LEASE = Duration.ofSeconds(2);
-    private static final long CUT_EVERY = 700;
+    private static final Duration LEASE_DURATION = Duration.ofSeconds(2);
+    private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
 
     /**
  * The simulated clock, network and control cluster, and the callbacks that record history.
  */
-    public interface World {
-        long now();
+    public interface Environment {
+        long nowMillis();
 
         /**
  * Returns true once fault injection has ended.
  */
-        boolean isCalm();
+        boolean isFaultFree();
 
         Random random();
 
-        void at(long delay, Runnable action);
+        void schedule(long delayMillis, Runnable action);
 
         boolean reachesControl(ClusterName member);
 
-        Optional<SeenLease> lease();
+        Optional<ObservedLease> lease();
 
         boolean renew(VolumeLease renewed, Revision expected);
 
         Optional<SimulatedAgent> peer(ClusterName from, ClusterName to);
 
-        void wrote(ClusterName member, long epoch, int value);
+        void onWrite(ClusterName member, long epoch, int value);
 
-        void promoted(ClusterName member, long epoch, List<Integer> content);
+        void onPromotion(ClusterName member, long epoch, List<Integer> content);
     }
 
-    private record Cut(GenerationId id, long time, List<Integer> content) {}
+    private record Snapshot(GenerationId id, long timeMillis, List<Integer> content) {}
 
     private final ClusterName self;
-    private final World world;
-    private final double rate;
-    private final TreeMap<GenerationId, Cut> generations = new TreeMap<>();
-    private final List<Runnable> held = new ArrayList<>();
+    private final Environment environment;
+    private final double clockRate;
+    private final TreeMap<GenerationId, Snapshot> generations = new TreeMap<>();
+    private final List<Runnable> deferredActions = new ArrayList<>();
     private List<Integer> volume = new ArrayList<>();
-    private Fence fence;
-    private Optional<VolumeGroup.Spec> order = Optional.empty();
-    private Optional<VolumeGroup.Spec> stored = Optional.empty();
+    private WriteFence fence;
+    private Optional<VolumeGroup.Spec> observedSpec = Optional.empty();
+    private Optional<VolumeGroup.Spec> storedSpec = Optional.empty();
     private VolumeGroup.Status status = VolumeGroup.Status.EMPTY;
     private boolean paused;
     private boolean renewing;
-    private long renewalBegan;
-    private long lastCut = -CUT_EVERY;
+    private long renewalStartMillis;
+    private long lastSnapshotMillis = -SNAPSHOT_INTERVAL_MILLIS;
 
-    public SimulatedAgent(ClusterName self, World world, double rate) {
+    public SimulatedAgent(ClusterName self, Environment environment, double clockRate) {
         this.self = self;
-        this.world = world;
-        this.rate = rate;
-        fence = Fence.closed(Ledger.blank("shop/orders/data", new Namespace("shop")));
+        this.environment = environment;
+        this.clockRate = clockRate;
+        fence = WriteFence.closed(EpochLedger.initial("shop/orders/data", new Namespace("shop")));
     }
 
     /**
  * Stores a spec in the member's API. The agent reads it at its next tick.
  */
-    public void order(VolumeGroup.Spec spec) {
-        stored = Optional.of(spec);
+    public void applySpec(VolumeGroup.Spec spec) {
+        storedSpec = Optional.of(spec);
     }
 
-    public Optional<VolumeGroup> object() {
-        return stored.map(
+    public Optional<VolumeGroup> volumeGroup() {
+        return storedSpec.map(
                 spec -> new VolumeGroup(new Namespace("shop"), "orders-data", spec, status));
     }
 
@@ -96,8 +96,8 @@ public final class SimulatedAgent {
 
     public void resume() {
         paused = false;
-        List.copyOf(held).forEach(action -> world.at(0, action));
-        held.clear();
+        List.copyOf(deferredActions).forEach(action -> environment.schedule(0, action));
+        deferredActions.clear();
     }
 
     public boolean isPaused() {
@@ -108,23 +108,23 @@ public final class SimulatedAgent {
  * Simulates a power cycle, which loses the lease and other in-memory state.
  */
     public void restart() {
-        fence = Fence.closed(fence.ledger());
-        order = Optional.empty();
+        fence = WriteFence.closed(fence.ledger());
+        observedSpec = Optional.empty();
         renewing = false;
     }
 
-    public boolean isOpen() {
-        return !paused && fence.denial(nanos(), wall(), Duration.ZERO).isEmpty();
+    public boolean isWritable() {
+        return !paused && fence.denialReason(nanos(), wall(), Duration.ZERO).isEmpty();
     }
 
     /**
  * Simulates the pod: appends a value if the fence permits it.
  */
     public void write() {
-        if (isOpen()) {
-            int value = world.random().nextInt();
+        if (isWritable()) {
+            int value = environment.random().nextInt();
             volume.add(value);
-            world.wrote(self, ledger().epochSeen().value(), value);
+            environment.onWrite(self, ledger().epochSeen().value(), value);
         }
     }
 
@@ -132,86 +132,86 @@ public final class SimulatedAgent {
         if (paused) {
             return;
         }
-        stored.filter(spec -> spec.epoch().compareTo(ledger().epochSeen()) >= 0)
-                .ifPresent(spec -> order = Optional.of(spec));
-        order.ifPresent(spec -> {
-            adopt(ledger().obey(spec));
-            work(spec);
+        storedSpec.filter(spec -> spec.epoch().compareTo(ledger().epochSeen()) >= 0)
+                .ifPresent(spec -> observedSpec = Optional.of(spec));
+        observedSpec.ifPresent(spec -> {
+            updateLedger(ledger().applySpec(spec));
+            runNextAction(spec);
         });
         renew();
-        if (world.random().nextInt(3) == 0) {
-            status = report();
+        if (environment.random().nextInt(3) == 0) {
+            status = buildStatus();
         }
     }
 
-    private void work(VolumeGroup.Spec spec) {
+    private void runNextAction(VolumeGroup.Spec spec) {
         Generation floor = spec.promote().orElse(Generation.NONE);
-        switch (ledger().duty(spec.promote())) {
-            case Duty.Wait wait -> {}
-            case Duty.TakeOver() -> {
-                dropBeyond(floor);
-                adopt(ledger().wrote());
-                world.promoted(self, ledger().epochSeen().value(), List.copyOf(volume));
+        switch (ledger().nextAction(spec.promote())) {
+            case AgentAction.Wait wait -> {}
+            case AgentAction.PromoteInPlace() -> {
+                dropDiverged(floor);
+                updateLedger(ledger().markAsWriter());
+                environment.onPromotion(self, ledger().epochSeen().value(), List.copyOf(volume));
             }
-            case Duty.Promote(Generation from) -> promote(from);
-            case Duty.Serve() -> {
-                if (isOpen() && world.now() - lastCut >= CUT_EVERY) {
-                    cut(floor);
+            case AgentAction.PromoteFromSnapshot(Generation from) -> promote(from);
+            case AgentAction.ServeAsPrimary() -> {
+                if (isWritable() && environment.nowMillis() - lastSnapshotMillis >= SNAPSHOT_INTERVAL_MILLIS) {
+                    takeSnapshot(floor);
                 }
                 send(spec);
             }
-            case Duty.StepDown() -> {
+            case AgentAction.StepDown() -> {
                 if (!ledger().hasSteppedDown()) {
-                    adopt(ledger().steppedDown(cut(floor)));
+                    updateLedger(ledger().withStepDown(takeSnapshot(floor)));
                 }
                 send(spec);
             }
-            case Duty.Settle(Epoch wrote) -> {
-                adopt(ledger().wroteNothing());
-                dropBeyond(floor);
+            case AgentAction.PreserveDivergence(Epoch writerEpoch) -> {
+                updateLedger(ledger().clearWriter());
+                dropDiverged(floor);
             }
-            case Duty.Follow() -> dropBeyond(floor);
+            case AgentAction.ServeAsSecondary() -> dropDiverged(floor);
         }
     }
 
     private void promote(Generation from) {
-        Optional<Cut> newest =
+        Optional<Snapshot> newest =
                 Optional.ofNullable(generations.lastEntry())
                         .map(java.util.Map.Entry::getValue)
-                        .filter(cut -> cut.id().epoch().next().equals(ledger().epochSeen()))
-                        .filter(cut -> cut.id().number().compareTo(from) > 0);
+                        .filter(snapshot -> snapshot.id().epoch().next().equals(ledger().epochSeen()))
+                        .filter(snapshot -> snapshot.id().number().compareTo(from) > 0);
         newest.or(() ->
                         generations.descendingMap().values().stream()
-                                .filter(cut -> cut.id().number().equals(from))
+                                .filter(snapshot -> snapshot.id().number().equals(from))
                                 .findFirst())
-                .ifPresent(cut -> {
-                    volume = new ArrayList<>(cut.content());
-                    dropBeyond(cut.id().number());
-                    adopt(ledger().wrote());
-                    world.promoted(self, ledger().epochSeen().value(), cut.content());
+                .ifPresent(snapshot -> {
+                    volume = new ArrayList<>(snapshot.content());
+                    dropDiverged(snapshot.id().number());
+                    updateLedger(ledger().markAsWriter());
+                    environment.onPromotion(self, ledger().epochSeen().value(), snapshot.content());
                 });
     }
 
-    private Generation cut(Generation floor) {
+    private Generation takeSnapshot(Generation floor) {
         Generation last = generations.isEmpty() ? Generation.NONE : generations.lastKey().number();
         Generation number = (last.compareTo(floor) > 0 ? last : floor).next();
-        keep(
-                new Cut(
+        store(
+                new Snapshot(
                         new GenerationId(ledger().epochSeen(), number),
-                        world.now(),
+                        environment.nowMillis(),
                         List.copyOf(volume)));
-        lastCut = world.now();
+        lastSnapshotMillis = environment.nowMillis();
         return number;
     }
 
-    private void keep(Cut cut) {
-        generations.put(cut.id(), cut);
+    private void store(Snapshot snapshot) {
+        generations.put(snapshot.id(), snapshot);
         while (generations.size() > 2) {
             generations.pollFirstEntry();
         }
     }
 
-    private void dropBeyond(Generation floor) {
+    private void dropDiverged(Generation floor) {
         generations
                 .keySet()
                 .removeIf(id ->
@@ -223,28 +223,28 @@ public final class SimulatedAgent {
         if (generations.isEmpty() || !generations.lastKey().epoch().equals(ledger().epochSeen())) {
             return;
         }
-        Cut cut = generations.lastEntry().getValue();
+        Snapshot snapshot = generations.lastEntry().getValue();
         Epoch epoch = ledger().epochSeen();
         for (VolumeGroup.Target target : spec.sendTo()) {
-            world.at(
-                    30 + world.random().nextInt(1_000),
+            environment.schedule(
+                    30 + environment.random().nextInt(1_000),
                     () ->
-                            world.peer(self, target.member())
-                                    .ifPresent(peer -> peer.receive(self, epoch, cut)));
+                            environment.peer(self, target.member())
+                                    .ifPresent(peer -> peer.receive(self, epoch, snapshot)));
         }
     }
 
-    private void receive(ClusterName sender, Epoch epoch, Cut cut) {
+    private void receive(ClusterName sender, Epoch epoch, Snapshot snapshot) {
         whenRunning(() -> {
             boolean admitted =
                     epoch.equals(ledger().epochSeen())
                             && ledger().role().equals(Optional.of(Role.Secondary))
                             && ledger().writer().equals(Epoch.NONE)
-                            && order.flatMap(VolumeGroup.Spec::primary).equals(Optional.of(sender))
+                            && observedSpec.flatMap(VolumeGroup.Spec::primary).equals(Optional.of(sender))
                             && (generations.isEmpty()
-                                    || generations.lastKey().compareTo(cut.id()) <= 0);
+                                    || generations.lastKey().compareTo(snapshot.id()) <= 0);
             if (admitted) {
-                keep(cut);
+                store(snapshot);
             }
         });
     }
@@ -253,31 +253,31 @@ public final class SimulatedAgent {
  * Reads the lease, records the time, and renews. Every message is delayed and may be lost.
  */
     private void renew() {
-        boolean stuck = world.now() - renewalBegan > 1_500;
-        if (!ledger().role().equals(Optional.of(Role.Primary)) || (renewing && !stuck)) {
+        boolean timedOut = environment.nowMillis() - renewalStartMillis > 1_500;
+        if (!ledger().role().equals(Optional.of(Role.Primary)) || (renewing && !timedOut)) {
             return;
         }
         renewing = true;
-        renewalBegan = world.now();
-        if (world.reachesControl(self)) {
-            world.at(
-                    delay(),
+        renewalStartMillis = environment.nowMillis();
+        if (environment.reachesControl(self)) {
+            environment.schedule(
+                    randomLatencyMillis(),
                     () -> {
-                        Optional<SeenLease> seen = world.lease();
-                        world.at(delay(), () -> whenRunning(() -> renew(seen)));
+                        Optional<ObservedLease> observed = environment.lease();
+                        environment.schedule(randomLatencyMillis(), () -> whenRunning(() -> renew(observed)));
                     });
         }
     }
 
-    private void renew(Optional<SeenLease> seen) {
+    private void renew(Optional<ObservedLease> observed) {
         Epoch epoch = ledger().epochSeen();
-        if (seen.isEmpty()) {
+        if (observed.isEmpty()) {
             renewing = false;
             return;
         }
-        VolumeLease lease = seen.get().lease();
+        VolumeLease lease = observed.get().lease();
         if (lease.epoch().compareTo(epoch) > 0) {
-            adopt(ledger().overtaken(lease.epoch()));
+            updateLedger(ledger().supersededBy(lease.epoch()));
         }
         if (!lease.epoch().equals(epoch) || !lease.holder().equals(self)) {
             renewing = false;
@@ -285,77 +285,77 @@ public final class SimulatedAgent {
         }
         long nanos = nanos();
         Instant wall = wall();
-        world.at(
-                delay(),
+        environment.schedule(
+                randomLatencyMillis(),
                 () -> {
-                    if (!world.reachesControl(self)) {
+                    if (!environment.reachesControl(self)) {
                         return;
                     }
                     boolean renewed =
-                            world.renew(
-                                    new VolumeLease(lease.group(), epoch, self, LEASE),
-                                    seen.get().revision());
-                    if (world.reachesControl(self)) {
-                        world.at(
-                                delay(),
+                            environment.renew(
+                                    new VolumeLease(lease.group(), epoch, self, LEASE_DURATION),
+                                    observed.get().revision());
+                    if (environment.reachesControl(self)) {
+                        environment.schedule(
+                                randomLatencyMillis(),
                                 () ->
                                         whenRunning(() -> {
                                             renewing = false;
                                             if (renewed) {
                                                 fence =
-                                                        fence.renewed(
-                                                                new Fence.Lease(
-                                                                        epoch, nanos, wall, LEASE));
+                                                        fence.withRenewal(
+                                                                new WriteFence.Lease(
+                                                                        epoch, nanos, wall, LEASE_DURATION));
                                             }
                                         }));
                     }
                 });
     }
 
-    private long delay() {
+    private long randomLatencyMillis() {
         return 10L
-                + world.random()
-                        .nextInt(world.isCalm() || world.random().nextInt(10) > 0 ? 120 : 1_500);
+                + environment.random()
+                        .nextInt(environment.isFaultFree() || environment.random().nextInt(10) > 0 ? 120 : 1_500);
     }
 
     private void whenRunning(Runnable action) {
         if (paused) {
-            held.add(action);
+            deferredActions.add(action);
         } else {
             action.run();
         }
     }
 
-    private VolumeGroup.Status report() {
-        Optional<Cut> newest =
+    private VolumeGroup.Status buildStatus() {
+        Optional<Snapshot> newest =
                 generations.isEmpty()
                         ? Optional.empty()
                         : Optional.of(generations.lastEntry().getValue());
         return new VolumeGroup.Status(
                 ledger().epochSeen(),
-                ledger().isWriter() && isOpen(),
-                newest.map(cut -> cut.id().number()).orElse(Generation.NONE),
-                newest.map(cut -> Instant.parse("2026-01-01T00:00:00Z").plusMillis(cut.time())),
+                ledger().isWriter() && isWritable(),
+                newest.map(snapshot -> snapshot.id().number()).orElse(Generation.NONE),
+                newest.map(snapshot -> Instant.parse("2026-01-01T00:00:00Z").plusMillis(snapshot.timeMillis())),
                 newest.isPresent(),
                 List.of(),
                 7070,
                 "",
-                newest.map(cut -> cut.id().epoch()).orElse(Epoch.NONE),
+                newest.map(snapshot -> snapshot.id().epoch()).orElse(Epoch.NONE),
                 ledger().stepDown());
     }
 
-    private Ledger ledger() {
+    private EpochLedger ledger() {
         return fence.ledger();
     }
 
-    private void adopt(Ledger next) {
+    private void updateLedger(EpochLedger next) {
         if (!next.equals(ledger())) {
-            fence = fence.with(next);
+            fence = fence.withLedger(next);
         }
     }
 
     private long nanos() {
-        return (long) (world.now() * 1_000_000 * rate);
+        return (long) (environment.nowMillis() * 1_000_000 * clockRate);
     }
 
     private Instant wall() {

@@ -3,7 +3,7 @@ package dev.portolan.replication.fake;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.EpochBook;
+import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 
@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An in-memory {@link EpochBook} that rejects stale terms and epochs like the real state machine.
+ * An in-memory {@link EpochStore} that rejects stale terms and epochs like the real state machine.
  */
-public final class FakeEpochs implements EpochBook {
+public final class FakeEpochs implements EpochStore {
     private final Map<GroupName, Grant> grants = new HashMap<>();
-    private Term highest = new Term(0);
+    private Term highestTerm = new Term(0);
 
     @Override
     public synchronized Optional<Grant> current(GroupName group) {
@@ -26,9 +26,9 @@ public final class FakeEpochs implements EpochBook {
     /**
  * Resets a group's grant to the one in a backup. The highest term is retained.
  */
-    public synchronized void restore(GroupName group, Optional<Grant> known) {
+    public synchronized void restore(GroupName group, Optional<Grant> backup) {
         grants.remove(group);
-        known.ifPresent(grant -> grants.put(group, grant));
+        backup.ifPresent(grant -> grants.put(group, grant));
     }
 
     @Override
@@ -39,14 +39,14 @@ public final class FakeEpochs implements EpochBook {
             Generation floor,
             String reason,
             Term term) {
-        Optional<Grant> inForce = current(group);
-        if (term.compareTo(highest) < 0) {
-            return new Refused(inForce, "term " + term.value() + " is stale");
+        Optional<Grant> currentGrant = current(group);
+        if (term.compareTo(highestTerm) < 0) {
+            return new Refused(currentGrant, "term " + term.value() + " is stale");
         }
-        if (!inForce.map(Grant::epoch).orElse(Epoch.NONE).equals(expected)) {
-            return new Refused(inForce, "not at epoch " + expected);
+        if (!currentGrant.map(Grant::epoch).orElse(Epoch.NONE).equals(expected)) {
+            return new Refused(currentGrant, "not at epoch " + expected);
         }
-        highest = term;
+        highestTerm = term;
         Grant grant = new Grant(group, expected.next(), primary, floor, reason);
         grants.put(group, grant);
         return new Raised(grant);

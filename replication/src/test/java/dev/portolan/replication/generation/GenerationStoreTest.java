@@ -28,65 +28,65 @@ class GenerationStoreTest {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
     private static final Epoch EPOCH = new Epoch(5);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path root;
     private Path volume;
 
     @BeforeEach
-    void volume() throws IOException {
-        root = folder.resolve("agent/group");
-        volume = Files.createDirectories(folder.resolve("volume"));
+    void createVolume() throws IOException {
+        root = directory.resolve("agent/group");
+        volume = Files.createDirectories(directory.resolve("volume"));
         Files.writeString(volume.resolve("db"), "content");
     }
 
     @Test
-    void oneGenerationWithoutAManifestDoesNotKeepTheOthersFromBeingOpened() throws IOException {
+    void opensRemainingGenerationsWhenAManifestIsMissing() throws IOException {
         GenerationStore store = open();
-        Manifest first = cut(store, 1);
-        cut(store, 2);
+        GenerationManifest first = takeSnapshot(store, 1);
+        takeSnapshot(store, 2);
         Files.delete(root.resolve("e5-g2/manifest"));
         assertThat(open().newest()).contains(first);
-        assertThat(names()).containsExactlyInAnyOrder("e5-g1", "damaged-e5-g2");
+        assertThat(directoryNames()).containsExactlyInAnyOrder("e5-g1", "damaged-e5-g2");
     }
 
     @Test
-    void ofDamagedGenerationsTheLastOneIsKeptForPeople() throws IOException {
+    void retainsOnlyTheLastQuarantinedGeneration() throws IOException {
         GenerationStore store = open();
-        cut(store, 1);
-        cut(store, 2);
+        takeSnapshot(store, 1);
+        takeSnapshot(store, 2);
         Files.writeString(root.resolve("e5-g2/manifest"), "no manifest at all, but long enough");
-        GenerationStore again = open();
-        again.dropDamaged(again.newest().orElseThrow());
-        assertThat(again.newest()).isEmpty();
-        assertThat(names()).containsExactly("damaged-e5-g1");
+        GenerationStore reopened = open();
+        reopened.quarantine(reopened.newest().orElseThrow());
+        assertThat(reopened.newest()).isEmpty();
+        assertThat(directoryNames()).containsExactly("damaged-e5-g1");
         assertThat(root.resolve("damaged-e5-g1/content/data/db")).hasContent("content");
     }
 
     @Test
-    void aGenerationThatIsStoredAgainStaysWhereItsReadersAre() throws IOException {
+    void committingAnIdenticalGenerationKeepsTheExistingFiles() throws IOException {
         GenerationStore store = open();
-        cut(store, 1);
+        takeSnapshot(store, 1);
         Path file = root.resolve("e5-g1/content/data/db");
-        Object before = Files.readAttributes(file, "unix:ino").get("ino");
-        cut(store, 1);
-        assertThat(Files.readAttributes(file, "unix:ino").get("ino")).isEqualTo(before);
-        assertThat(names()).containsExactly("e5-g1");
+        Object inode = Files.readAttributes(file, "unix:ino").get("ino");
+        takeSnapshot(store, 1);
+        assertThat(Files.readAttributes(file, "unix:ino").get("ino")).isEqualTo(inode);
+        assertThat(directoryNames()).containsExactly("e5-g1");
     }
 
     @Test
-    void everyFileAndEveryNameOnTheWayToItIsForcedToDisk() throws IOException {
+    void syncsEveryFileAndItsAncestorDirectories() throws IOException {
         Files.createDirectories(volume.resolve("inner"));
         Files.writeString(volume.resolve("inner/wal"), "more");
-        List<String> forced =
-                forced(() -> {
-                    cut(open(), 1);
+        List<String> synced =
+                syncedPaths(() -> {
+                    takeSnapshot(open(), 1);
                 });
-        assertThat(forced)
+        assertThat(synced)
                 .anySatisfy(path -> assertThat(path).endsWith("content/data/db"))
                 .anySatisfy(path -> assertThat(path).endsWith("content/data/inner/wal"))
                 .anySatisfy(path -> assertThat(path).endsWith("content/data/inner"))
                 .anySatisfy(path -> assertThat(path).endsWith("content/data"))
-                .contains(root.toString(), folder.resolve("agent").toString(), folder.toString());
+                .contains(root.toString(), directory.resolve("agent").toString(), directory.toString());
     }
 
     private interface Action {
@@ -96,13 +96,13 @@ class GenerationStoreTest {
     /**
  * Runs an action and returns the paths that it synced, according to Java Flight Recorder.
  */
-    private List<String> forced(Action action) throws IOException {
+    private List<String> syncedPaths(Action action) throws IOException {
         try (var recording = new Recording()) {
             recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
             recording.start();
             action.run();
             recording.stop();
-            Path file = folder.resolve("recording.jfr");
+            Path file = directory.resolve("recording.jfr");
             recording.dump(file);
             return RecordingFile.readAllEvents(file).stream()
                     .map((RecordedEvent event) -> event.getString("path"))
@@ -114,17 +114,17 @@ class GenerationStoreTest {
         return GenerationStore.open(GROUP, root);
     }
 
-    private Manifest cut(GenerationStore store, long number) {
+    private GenerationManifest takeSnapshot(GenerationStore store, long number) {
         var id = new GenerationId(EPOCH, new Generation(number));
-        try (StagedGeneration staged = store.stage(id, Instant.EPOCH, Map.of("data", volume))) {
+        try (StagedGeneration staged = store.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume))) {
             staged.commit();
             return staged.manifest();
         }
     }
 
-    private List<String> names() throws IOException {
-        try (Stream<Path> folders = Files.list(root)) {
-            return folders.map(path -> path.getFileName().toString()).toList();
+    private List<String> directoryNames() throws IOException {
+        try (Stream<Path> directories = Files.list(root)) {
+            return directories.map(path -> path.getFileName().toString()).toList();
         }
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.Zstd;
 
-import dev.portolan.replication.generation.Manifest;
+import dev.portolan.replication.generation.GenerationManifest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,32 +24,32 @@ class FrameLimitsTest {
     @Test
     void anOversizedFrameIsRefusedBeforeItsPayloadIsAllocated() throws IOException {
         var out = new ByteArrayOutputStream();
-        new Frame(Frame.Type.PAGES, new byte[0]).write(new DataOutputStream(out));
+        new MoverFrame(MoverFrame.Type.PAGES, new byte[0]).write(new DataOutputStream(out));
         byte[] header = ByteBuffer.wrap(out.toByteArray()).putInt(6, Integer.MAX_VALUE).array();
 
-        assertThatThrownBy(() -> Frame.read(new DataInputStream(new ByteArrayInputStream(header))))
+        assertThatThrownBy(() -> MoverFrame.read(new DataInputStream(new ByteArrayInputStream(header))))
                 .hasMessageContaining("a frame of 2147483647 bytes");
     }
 
     @Test
     void largeManifestsShareOneBudget() throws IOException {
-        var budget = new Semaphore(Manifest.LARGEST);
-        try (var first = new ManifestReader(budget);
-                var second = new ManifestReader(budget);
-                var small = new ManifestReader(budget)) {
-            assertThatThrownBy(() -> first.read(manifestFrames(Manifest.LARGEST)))
+        var budget = new Semaphore(GenerationManifest.MAX_BYTES);
+        try (var first = new ManifestFrameReader(budget);
+                var second = new ManifestFrameReader(budget);
+                var small = new ManifestFrameReader(budget)) {
+            assertThatThrownBy(() -> first.read(manifestFrames(GenerationManifest.MAX_BYTES)))
                     .isInstanceOf(EOFException.class);
             assertThatThrownBy(() -> second.read(manifestFrames(5 << 20)))
                     .hasMessageContaining("no memory");
             assertThat(small.read(manifestFrames(2, 2))).hasSize(2);
         }
-        assertThat(budget.availablePermits()).isEqualTo(Manifest.LARGEST);
+        assertThat(budget.availablePermits()).isEqualTo(GenerationManifest.MAX_BYTES);
     }
 
     @Test
     void aManifestCannotOutgrowItsFirstAnnouncement() {
-        try (var reader = new ManifestReader(new Semaphore(0))) {
-            assertThatThrownBy(() -> reader.read(manifestFrames(2, Manifest.LARGEST)))
+        try (var reader = new ManifestFrameReader(new Semaphore(0))) {
+            assertThatThrownBy(() -> reader.read(manifestFrames(2, GenerationManifest.MAX_BYTES)))
                     .hasMessageContaining("changes its size");
         }
     }
@@ -58,7 +58,7 @@ class FrameLimitsTest {
     private static DataInputStream manifestFrames(int... announcedBytes) throws IOException {
         var out = new ByteArrayOutputStream();
         for (int total : announcedBytes) {
-            new Frame(Frame.Type.MANIFEST, ByteBuffer.allocate(5).putInt(total).array())
+            new MoverFrame(MoverFrame.Type.MANIFEST, ByteBuffer.allocate(5).putInt(total).array())
                     .write(new DataOutputStream(out));
         }
         return new DataInputStream(new ByteArrayInputStream(out.toByteArray()));
@@ -66,17 +66,17 @@ class FrameLimitsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4096, 8 << 20})
-    void aCompressionBombIsRefusedWhateverLengthItClaims(int claimed) {
+    void aCompressionBombIsRefusedWhateverLengthItClaims(int declaredBytes) {
         byte[] bomb = Zstd.compress(new byte[8 << 20]);
         byte[] payload =
-                ByteBuffer.allocate(Segment.HEADER + bomb.length)
+                ByteBuffer.allocate(PageSegment.HEADER_BYTES + bomb.length)
                         .putLong(0)
-                        .putInt(claimed)
-                        .put(Segment.ZSTD)
+                        .putInt(declaredBytes)
+                        .put(PageSegment.CODEC_ZSTD)
                         .put(bomb)
                         .array();
 
-        assertThatThrownBy(() -> Segment.parse(new Frame(Frame.Type.PAGES, payload)))
+        assertThatThrownBy(() -> PageSegment.parse(new MoverFrame(MoverFrame.Type.PAGES, payload)))
                 .isInstanceOf(IOException.class);
     }
 }

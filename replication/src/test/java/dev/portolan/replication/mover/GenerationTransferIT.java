@@ -12,7 +12,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.Manifest;
+import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.StagedGeneration;
 
 import org.junit.jupiter.api.AfterEach;
@@ -49,12 +49,12 @@ class GenerationTransferIT {
     private static final ClusterName SENDER = new ClusterName("fra");
     private static final Epoch EPOCH = new Epoch(5);
     private static final SharedKey KEY = key("the agents' own secret");
-    private static final int MEBI = 1 << 20;
+    private static final int MIB = 1 << 20;
 
     @TempDir Path root;
     private Path volume;
     private GenerationStore source;
-    private GenerationStore copy;
+    private GenerationStore replica;
     private GenerationReceiver receiver;
     private ServerSocket listener;
 
@@ -62,11 +62,11 @@ class GenerationTransferIT {
     void start() throws IOException {
         volume = Files.createDirectories(root.resolve("volume"));
         source = GenerationStore.open(GROUP, root.resolve("source"));
-        copy = GenerationStore.open(GROUP, root.resolve("copy"));
+        replica = GenerationStore.open(GROUP, root.resolve("copy"));
         listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         receiver =
                 GenerationReceiver.start(
-                        listener, this::rule, Optional.of(KEY), Duration.ofSeconds(5));
+                        listener, this::admit, Optional.of(KEY), Duration.ofSeconds(5));
     }
 
     @AfterEach
@@ -74,12 +74,12 @@ class GenerationTransferIT {
         receiver.close();
     }
 
-    private ReceiverRules.Ruling rule(Hello hello) {
+    private ReceiverPolicy.Decision admit(TransferHello hello) {
         if (hello.epoch().compareTo(EPOCH) < 0) {
-            return new ReceiverRules.Refused("epoch " + hello.epoch() + " is stale");
+            return new ReceiverPolicy.Refused("epoch " + hello.epoch() + " is stale");
         }
-        return new ReceiverRules.Admitted(
-                copy,
+        return new ReceiverPolicy.Admitted(
+                replica,
                 staged -> {
                     staged.commit();
                     return Optional.empty();
@@ -87,7 +87,7 @@ class GenerationTransferIT {
     }
 
     @Test
-    void filesFoldersLinksAndModesArriveAsTheyWere() throws IOException {
+    void transfersFilesDirectoriesLinksAndModes() throws IOException {
         Files.createDirectories(volume.resolve("empty/folder"));
         Files.writeString(volume.resolve("wal"), "one\n");
         Files.createFile(volume.resolve("zero"));
@@ -95,84 +95,84 @@ class GenerationTransferIT {
         Files.setPosixFilePermissions(
                 volume.resolve("wal"),
                 java.nio.file.attribute.PosixFilePermissions.fromString("rw-r-----"));
-        Files.write(volume.resolve("big"), random(3 * MEBI + 17, 1));
-        send(cut(1));
+        Files.write(volume.resolve("big"), randomBytes(3 * MIB + 17, 1));
+        send(takeSnapshot(1));
         Path restored = Files.createDirectories(root.resolve("restored"));
-        copy.install(copy.newest().orElseThrow(), Map.of("data", restored));
-        assertThat(copy.isLive(source.newest().orElseThrow(), Map.of("data", restored))).isTrue();
+        replica.restore(replica.newest().orElseThrow(), Map.of("data", restored));
+        assertThat(replica.matchesVolumes(source.newest().orElseThrow(), Map.of("data", restored))).isTrue();
         assertThat(Files.readSymbolicLink(restored.resolve("current"))).isEqualTo(Path.of("wal"));
         assertThat(restored.resolve("big")).hasSameBinaryContentAs(volume.resolve("big"));
     }
 
     @Test
-    void onlyPagesThatHaveChangedAreSent() throws IOException {
-        byte[] content = random(8 * MEBI, 2);
+    void sendsOnlyChangedPages() throws IOException {
+        byte[] content = randomBytes(8 * MIB, 2);
         Files.write(volume.resolve("db"), content);
-        assertThat(send(cut(1)).pages()).isEqualTo(512);
-        content[5 * MEBI] ^= 1;
+        assertThat(send(takeSnapshot(1)).pages()).isEqualTo(512);
+        content[5 * MIB] ^= 1;
         Files.write(volume.resolve("db"), content);
-        GenerationSender.Sent second = send(cut(2));
+        GenerationSender.TransferStats second = send(takeSnapshot(2));
         assertThat(second.pages()).isEqualTo(1);
-        assertThat(copy.newest()).isEqualTo(source.newest());
+        assertThat(replica.newest()).isEqualTo(source.newest());
     }
 
     @Test
-    void aTransferCutShortLeavesNothingAndTheNextOneSucceeds() throws Exception {
-        Files.write(volume.resolve("db"), random(4 * MEBI, 3));
-        Manifest manifest = cut(1);
-        try (Socket socket = connect(new FlakyOutput(Integer.MAX_VALUE, MEBI))) {
+    void abortedTransferLeavesNothingAndRetrySucceeds() throws Exception {
+        Files.write(volume.resolve("db"), randomBytes(4 * MIB, 3));
+        GenerationManifest manifest = takeSnapshot(1);
+        try (Socket socket = connect(new FlakyOutput(Integer.MAX_VALUE, MIB))) {
             assertThatThrownBy(() -> sender(KEY).send(socket, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> folders(root.resolve("copy")).isEmpty());
-        assertThat(copy.newest()).isEmpty();
+        await().atMost(Duration.ofSeconds(10)).until(() -> directoryNames(root.resolve("copy")).isEmpty());
+        assertThat(replica.newest()).isEmpty();
         send(manifest);
-        assertThat(copy.newest()).contains(manifest);
+        assertThat(replica.newest()).contains(manifest);
     }
 
     @Test
-    void whatAKilledAgentHasStagedIsGoneAfterItsRestart() throws IOException {
-        Files.write(volume.resolve("db"), random(MEBI, 4));
-        Manifest manifest = cut(1);
-        copy.begin(manifest); // Left open, to simulate a crash.
-        assertThat(folders(root.resolve("copy"))).hasSize(1);
+    void reopeningTheStoreDeletesStagedData() throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(MIB, 4));
+        GenerationManifest manifest = takeSnapshot(1);
+        replica.stageIncoming(manifest); // Left open, to simulate a crash.
+        assertThat(directoryNames(root.resolve("copy"))).hasSize(1);
         assertThat(GenerationStore.open(GROUP, root.resolve("copy")).newest()).isEmpty();
-        assertThat(folders(root.resolve("copy"))).isEmpty();
+        assertThat(directoryNames(root.resolve("copy"))).isEmpty();
     }
 
     @Test
-    void aFlippedByteOnTheWireIsRefused() throws IOException {
-        Files.write(volume.resolve("db"), random(2 * MEBI, 5));
-        Manifest manifest = cut(1);
-        try (Socket socket = connect(new FlakyOutput(MEBI, Integer.MAX_VALUE))) {
+    void detectsCorruptionOnTheWire() throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(2 * MIB, 5));
+        GenerationManifest manifest = takeSnapshot(1);
+        try (Socket socket = connect(new FlakyOutput(MIB, Integer.MAX_VALUE))) {
             assertThatThrownBy(() -> sender(KEY).send(socket, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
-        assertThat(copy.newest()).isEmpty();
+        assertThat(replica.newest()).isEmpty();
     }
 
     @Test
-    void aByteFlippedOnDiskIsRefusedAtPromotion() throws IOException {
-        Files.write(volume.resolve("db"), random(MEBI, 6));
-        send(cut(1));
+    void detectsCorruptionOnDiskBeforeRestoring() throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(MIB, 6));
+        send(takeSnapshot(1));
         Path file = root.resolve("copy/e5-g1/content/data/db");
         byte[] content = Files.readAllBytes(file);
         content[70_000] ^= 4;
         Files.write(file, content);
         Path target = Files.createDirectories(root.resolve("restored"));
         Files.writeString(target.resolve("precious"), "still here");
-        assertThatThrownBy(() -> copy.install(copy.newest().orElseThrow(), Map.of("data", target)))
+        assertThatThrownBy(() -> replica.restore(replica.newest().orElseThrow(), Map.of("data", target)))
                 .hasMessageContaining("page 4 of db does not match its digest");
         assertThat(target.resolve("precious")).exists();
     }
 
     @Test
-    void aReceiverThatStopsReadingIsGivenUp() throws IOException {
-        Files.write(volume.resolve("db"), random(16 * MEBI, 7));
-        Manifest manifest = cut(1);
-        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
-                Socket stalled = new StalledSocket(plain)) {
-            plain.setSoTimeout(1_000);
+    void timesOutWhenReceiverStopsReading() throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(16 * MIB, 7));
+        GenerationManifest manifest = takeSnapshot(1);
+        try (Socket delegate = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
+                Socket stalled = new StalledSocket(delegate)) {
+            delegate.setSoTimeout(1_000);
             assertThatThrownBy(() -> sender(KEY).send(stalled, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class)
                     .hasRootCauseMessage("closed")
@@ -182,70 +182,70 @@ class GenerationTransferIT {
     }
 
     @Test
-    void whatTheReceiverHasLostOfItsLastGenerationIsSentAgain() throws IOException {
-        byte[] content = random(2 * MEBI, 8);
+    void resendsPagesMissingFromTheReceiversBaseGeneration() throws IOException {
+        byte[] content = randomBytes(2 * MIB, 8);
         Files.write(volume.resolve("short"), content);
-        Files.write(volume.resolve("gone"), random(MEBI, 9));
-        send(cut(1));
-        Path held = root.resolve("copy/e5-g1/content/data");
-        Files.write(held.resolve("short"), Arrays.copyOf(content, MEBI));
-        Files.delete(held.resolve("gone"));
+        Files.write(volume.resolve("gone"), randomBytes(MIB, 9));
+        send(takeSnapshot(1));
+        Path baseDirectory = root.resolve("copy/e5-g1/content/data");
+        Files.write(baseDirectory.resolve("short"), Arrays.copyOf(content, MIB));
+        Files.delete(baseDirectory.resolve("gone"));
         content[5] ^= 1;
         Files.write(volume.resolve("short"), content);
-        Manifest second = cut(2);
+        GenerationManifest second = takeSnapshot(2);
         assertThat(send(second).pages()).isEqualTo(1 + 64 + 64);
-        copy.verify(second);
+        replica.verify(second);
     }
 
     @Test
-    void aLongLookAtWhatIsHeldShowsThatTheReceiverLives() throws IOException {
-        byte[] content = random(8 * MEBI, 10);
+    void triggersKeepAlivesWhileCopyingLocalPages() throws IOException {
+        byte[] content = randomBytes(8 * MIB, 10);
         Files.write(volume.resolve("db"), content);
-        send(cut(1));
+        send(takeSnapshot(1));
         content[0] ^= 1;
         Files.write(volume.resolve("db"), content);
-        var beats = new AtomicInteger();
-        try (Reception reception = new Reception(copy, cut(2))) {
-            assertThat(reception.prepare(beats::incrementAndGet))
-                    .containsExactly(new Need(0, 0, 1));
+        var keepAlives = new AtomicInteger();
+        try (GenerationAssembler assembler = new GenerationAssembler(replica, takeSnapshot(2))) {
+            assertThat(assembler.reuseLocalPages(keepAlives::incrementAndGet))
+                    .containsExactly(new PageRange(0, 0, 1));
         }
-        assertThat(beats.get()).isGreaterThan(8);
+        assertThat(keepAlives.get()).isGreaterThan(8);
     }
 
     @Test
-    void anEndedEpochAndAForeignKeyAreTurnedAway() throws IOException {
+    void rejectsStaleEpochAndWrongKey() throws IOException {
         Files.writeString(volume.resolve("db"), "x");
-        Manifest manifest = cut(1);
+        GenerationManifest manifest = takeSnapshot(1);
         assertThatThrownBy(() -> send(manifest, KEY, new Epoch(4)))
                 .hasMessageContaining("epoch 4 is stale");
         assertThatThrownBy(() -> send(manifest, key("a different shared secret"), EPOCH))
                 .hasMessageContaining("shared key does not match");
-        assertThat(copy.newest()).isEmpty();
+        assertThat(replica.newest()).isEmpty();
     }
 
     @Test
-    void theNewestTwoGenerationsAreKept() throws IOException {
+    void retainsTheNewestTwoGenerations() throws IOException {
         for (int i = 1; i <= 4; i++) {
             Files.writeString(volume.resolve("db"), "cut " + i);
-            send(cut(i));
+            send(takeSnapshot(i));
         }
-        assertThat(folders(root.resolve("copy"))).containsExactlyInAnyOrder("e5-g3", "e5-g4");
+        assertThat(directoryNames(root.resolve("copy"))).containsExactlyInAnyOrder("e5-g3", "e5-g4");
     }
 
-    private Manifest cut(long number) {
+    private GenerationManifest takeSnapshot(long number) {
         var id = new GenerationId(EPOCH, new Generation(number));
         try (StagedGeneration staged =
-                source.stage(id, Instant.parse("2026-01-01T00:00:00Z"), Map.of("data", volume))) {
+                source.stageSnapshot(id, Instant.parse("2026-01-01T00:00:00Z"), Map.of("data", volume))) {
             staged.commit();
             return staged.manifest();
         }
     }
 
-    private GenerationSender.Sent send(Manifest manifest) throws IOException {
+    private GenerationSender.TransferStats send(GenerationManifest manifest) throws IOException {
         return send(manifest, KEY, EPOCH);
     }
 
-    private GenerationSender.Sent send(Manifest manifest, SharedKey key, Epoch epoch)
+    private GenerationSender.TransferStats send(GenerationManifest manifest, SharedKey key, Epoch epoch)
             throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort())) {
@@ -262,40 +262,40 @@ class GenerationTransferIT {
         return new SharedKey(secret.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] random(int size, long seed) {
+    private static byte[] randomBytes(int size, long seed) {
         byte[] content = new byte[size];
         new Random(seed).nextBytes(content);
         return content;
     }
 
-    private static List<String> folders(Path store) throws IOException {
-        try (Stream<Path> folders = Files.list(store)) {
-            return folders.map(folder -> folder.getFileName().toString()).toList();
+    private static List<String> directoryNames(Path store) throws IOException {
+        try (Stream<Path> directories = Files.list(store)) {
+            return directories.map(directory -> directory.getFileName().toString()).toList();
         }
     }
 
     private Socket connect(FlakyOutput faults) throws IOException {
-        var plain = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
-        plain.setSoTimeout(5_000);
+        var delegate = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
+        delegate.setSoTimeout(5_000);
         return new Socket() {
             @Override
             public int getSoTimeout() throws SocketException {
-                return plain.getSoTimeout();
+                return delegate.getSoTimeout();
             }
 
             @Override
             public InputStream getInputStream() throws IOException {
-                return plain.getInputStream();
+                return delegate.getInputStream();
             }
 
             @Override
             public OutputStream getOutputStream() throws IOException {
-                return faults.over(plain);
+                return faults.wrap(delegate);
             }
 
             @Override
             public synchronized void close() throws IOException {
-                plain.close();
+                delegate.close();
             }
         };
     }
@@ -303,20 +303,20 @@ class GenerationTransferIT {
     /**
  * A fault injector that flips one bit, or closes the connection, at a given stream offset.
  */
-    private record FlakyOutput(int flipAt, int endAt) {
-        OutputStream over(Socket socket) throws IOException {
+    private record FlakyOutput(int flipOffset, int closeOffset) {
+        OutputStream wrap(Socket socket) throws IOException {
             OutputStream out = socket.getOutputStream();
             return new OutputStream() {
-                private int at;
+                private int position;
 
                 @Override
                 public void write(int b) throws IOException {
-                    if (at == endAt) {
+                    if (position == closeOffset) {
                         socket.close();
                         throw new IOException("killed");
                     }
-                    out.write(at == flipAt ? b ^ 1 : b);
-                    at++;
+                    out.write(position == flipOffset ? b ^ 1 : b);
+                    position++;
                 }
             };
         }
@@ -326,27 +326,27 @@ class GenerationTransferIT {
  * A socket whose peer stops reading after 1 MiB: later writes block until it is closed.
  */
     private static final class StalledSocket extends Socket {
-        private final Socket plain;
+        private final Socket delegate;
         private final CountDownLatch closed = new CountDownLatch(1);
-        private int written;
+        private int writtenBytes;
 
-        StalledSocket(Socket plain) {
-            this.plain = plain;
+        StalledSocket(Socket delegate) {
+            this.delegate = delegate;
         }
 
         @Override
         public int getSoTimeout() throws SocketException {
-            return plain.getSoTimeout();
+            return delegate.getSoTimeout();
         }
 
         @Override
         public InputStream getInputStream() throws IOException {
-            return plain.getInputStream();
+            return delegate.getInputStream();
         }
 
         @Override
         public OutputStream getOutputStream() throws IOException {
-            OutputStream out = plain.getOutputStream();
+            OutputStream out = delegate.getOutputStream();
             return new OutputStream() {
                 @Override
                 public void write(int b) throws IOException {
@@ -355,8 +355,8 @@ class GenerationTransferIT {
 
                 @Override
                 public void write(byte[] bytes, int offset, int length) throws IOException {
-                    written += length;
-                    if (written > MEBI) {
+                    writtenBytes += length;
+                    if (writtenBytes > MIB) {
                         awaitClose();
                         throw new IOException("closed");
                     }
@@ -378,7 +378,7 @@ class GenerationTransferIT {
         @Override
         public synchronized void close() throws IOException {
             closed.countDown();
-            plain.close();
+            delegate.close();
         }
     }
 }

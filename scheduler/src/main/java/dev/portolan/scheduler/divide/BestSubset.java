@@ -14,7 +14,7 @@ public final class BestSubset {
     /**
  * Indexes in descending order of capacity; computed lazily.
  */
-    private int[] bySize = new int[0];
+    private int[] byCapacity = new int[0];
 
     private BestSubset(int[] caps) {
         this.caps = caps;
@@ -23,13 +23,13 @@ public final class BestSubset {
     /**
  * Returns the minimum number of clusters that fit the replicas. If they cannot fit, returns the number of clusters with any capacity.
  */
-    public static int fewest(int[] caps, int need) {
+    public static int minClustersFor(int[] caps, int replicas) {
         int[] sorted = caps.clone();
         Arrays.sort(sorted);
         int count = 0;
-        long held = 0;
-        while (count < sorted.length && held < need && sorted[sorted.length - 1 - count] > 0) {
-            held += sorted[sorted.length - 1 - count];
+        long total = 0;
+        while (count < sorted.length && total < replicas && sorted[sorted.length - 1 - count] > 0) {
+            total += sorted[sorted.length - 1 - count];
             count++;
         }
         return count;
@@ -40,20 +40,20 @@ public final class BestSubset {
  * @param caps capacities, best-ranked first; a cluster with 0 is never chosen
  * @return indexes into {@code caps}, ascending
  */
-    public static int[] choose(int[] caps, int size, int need) {
-        return new BestSubset(caps).choose(size, need);
+    public static int[] choose(int[] caps, int maxSize, int replicas) {
+        return new BestSubset(caps).choose(maxSize, replicas);
     }
 
-    private int[] choose(int size, int need) {
-        long enough = held(-1, size, need);
-        int[] chosen = new int[Math.min(size, caps.length)];
+    private int[] choose(int maxSize, int replicas) {
+        long target = maxCapacityAfter(-1, maxSize, replicas);
+        int[] chosen = new int[Math.min(maxSize, caps.length)];
         int count = 0;
-        long held = 0;
+        long total = 0;
         for (int i = 0; i < caps.length && count < chosen.length; i++) {
-            long with = held + caps[i];
-            if (caps[i] > 0 && with + held(i, size - count - 1, enough - with) >= enough) {
+            long totalWithCluster = total + caps[i];
+            if (caps[i] > 0 && totalWithCluster + maxCapacityAfter(i, maxSize - count - 1, target - totalWithCluster) >= target) {
                 chosen[count] = i;
-                held = with;
+                total = totalWithCluster;
                 count++;
             }
         }
@@ -63,34 +63,34 @@ public final class BestSubset {
     /**
  * Returns the largest combined capacity of {@code count} clusters ranked after {@code position}, capped at {@code replicas}.
  */
-    private long held(int position, int count, long need) {
-        long next = 0;
+    private long maxCapacityAfter(int position, int count, long replicas) {
+        long nextRankedTotal = 0;
         for (int i = position + 1; i < caps.length && i <= position + (long) count; i++) {
-            next += caps[i];
+            nextRankedTotal += caps[i];
         }
-        if (next >= need) {
-            return Math.max(0, need);
+        if (nextRankedTotal >= replicas) {
+            return Math.max(0, replicas);
         }
-        if (bySize.length < caps.length) {
-            sort();
+        if (byCapacity.length < caps.length) {
+            sortByCapacity();
         }
-        long largest = 0;
+        long largestTotal = 0;
         int taken = 0;
-        for (int i = 0; i < bySize.length && taken < count && largest < need; i++) {
-            if (bySize[i] > position) {
-                largest += caps[bySize[i]];
+        for (int i = 0; i < byCapacity.length && taken < count && largestTotal < replicas; i++) {
+            if (byCapacity[i] > position) {
+                largestTotal += caps[byCapacity[i]];
                 taken++;
             }
         }
-        return Math.min(largest, Math.max(0, need));
+        return Math.min(largestTotal, Math.max(0, replicas));
     }
 
-    private void sort() {
+    private void sortByCapacity() {
         long[] keys = new long[caps.length];
         for (int i = 0; i < keys.length; i++) {
             keys[i] = (long) -caps[i] << Integer.SIZE | i;
         }
         Arrays.sort(keys);
-        bySize = Arrays.stream(keys).mapToInt(key -> (int) key).toArray();
+        byCapacity = Arrays.stream(keys).mapToInt(key -> (int) key).toArray();
     }
 }

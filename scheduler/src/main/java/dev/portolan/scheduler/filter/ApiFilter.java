@@ -1,35 +1,35 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.model.placement.Verdict;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
 
 /**
  * Rejects clusters whose API server does not serve every kind that the workload needs.
  */
-public final class ApiFilter implements Filter {
+public final class ApiFilter implements ClusterFilter {
     @Override
     public String name() {
-        return Verdict.KIND_NOT_SERVED;
+        return PlacementVerdict.KIND_NOT_SERVED;
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        scene.fleet().lacking(scene.request().workload().apis()).stream()
-                .forEach(cluster -> rulings.rule(cluster, Ruling.LEAVES));
+    public void apply(SchedulingContext context, FilterResults results) {
+        context.fleet().lackingApis(context.request().workload().apis()).stream()
+                .forEach(cluster -> results.reject(cluster, FilterResult.EVICT));
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
+    public String explainRejection(SchedulingContext context, int cluster) {
         List<String> missing =
-                scene.request().workload().apis().stream()
-                        .filter(api -> !scene.member(cluster).status().apis().contains(api))
+                context.request().workload().apis().stream()
+                        .filter(api -> !context.member(cluster).status().apis().contains(api))
                         .sorted()
                         .toList();
-        return scene.member(cluster).name()
+        return context.member(cluster).name()
                 + " (Kubernetes \""
-                + scene.member(cluster).status().kubernetesVersion()
+                + context.member(cluster).status().kubernetesVersion()
                 + "\") does not serve "
                 + String.join(", ", missing)
                 + "; install the CustomResourceDefinition there, or exclude the cluster in the"

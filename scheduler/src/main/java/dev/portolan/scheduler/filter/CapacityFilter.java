@@ -1,32 +1,32 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
  * Rejects new replicas on clusters that cannot fit the minimum share. Assigned replicas stay, since their capacity is already reserved.
  */
-public final class CapacityFilter implements Filter {
+public final class CapacityFilter implements ClusterFilter {
     @Override
     public String name() {
         return "capacity";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        int minimum = scene.minimumShare();
-        for (int c = 0; c < scene.size(); c++) {
-            if (scene.room().fits(c) < minimum) {
-                rulings.rule(c, Ruling.STAYS);
+    public void apply(SchedulingContext context, FilterResults results) {
+        int minimum = context.minimumShare();
+        for (int c = 0; c < context.clusterCount(); c++) {
+            if (context.fit().maxPods(c) < minimum) {
+                results.reject(c, FilterResult.KEEP_ONLY);
             }
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        int fits = scene.room().fits(cluster);
+    public String explainRejection(SchedulingContext context, int cluster) {
+        int fits = context.fit().maxPods(cluster);
         return fits == 0
-                ? scene.room().shortage(cluster)
+                ? context.fit().explainShortage(cluster)
                 : "%s has capacity for %d of the %d pods that the Job runs in parallel"
-                        .formatted(scene.member(cluster).name(), fits, scene.minimumShare());
+                        .formatted(context.member(cluster).name(), fits, context.minimumShare());
     }
 }

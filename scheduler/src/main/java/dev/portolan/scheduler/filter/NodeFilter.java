@@ -3,7 +3,7 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.workload.NodeConstraints;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,31 +13,31 @@ import java.util.stream.Collectors;
  * required labels. They stay if the matching nodes are only tainted, cordoned or not ready: the
  * pods may still run, and {@link PendingFilter} moves those that do not.
  */
-public final class NodeFilter implements Filter {
+public final class NodeFilter implements ClusterFilter {
     @Override
     public String name() {
         return "nodes";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        if (scene.request().workload().request().pods() == 0) {
+    public void apply(SchedulingContext context, FilterResults results) {
+        if (context.request().workload().request().pods() == 0) {
             return;
         }
-        for (int cluster : scene.room().withoutEligibleNodes()) {
-            rulings.rule(
+        for (int cluster : context.fit().withoutEligibleNodes()) {
+            results.reject(
                     cluster,
-                    scene.isAt(cluster) && selected(scene, cluster).isEmpty()
-                            ? Ruling.LEAVES
-                            : Ruling.STAYS);
+                    context.isAssignedTo(cluster) && matchingPools(context, cluster).isEmpty()
+                            ? FilterResult.EVICT
+                            : FilterResult.KEEP_ONLY);
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        NodeConstraints constraints = scene.request().workload().nodeConstraints();
-        ClusterName name = scene.member(cluster).name();
-        List<NodePool> pools = selected(scene, cluster);
+    public String explainRejection(SchedulingContext context, int cluster) {
+        NodeConstraints constraints = context.request().workload().nodeConstraints();
+        ClusterName name = context.member(cluster).name();
+        List<NodePool> pools = matchingPools(context, cluster);
         if (pools.isEmpty()) {
             return "no node of %s matches %s".formatted(name, constraints.display());
         }
@@ -59,9 +59,9 @@ public final class NodeFilter implements Filter {
                         : " have taints that the pod does not tolerate: " + taints);
     }
 
-    private static List<NodePool> selected(Scene scene, int cluster) {
-        return scene.member(cluster).status().nodePools().stream()
-                .filter(scene.request().workload().nodeConstraints()::selects)
+    private static List<NodePool> matchingPools(SchedulingContext context, int cluster) {
+        return context.member(cluster).status().nodePools().stream()
+                .filter(context.request().workload().nodeConstraints()::selects)
                 .toList();
     }
 }

@@ -1,46 +1,46 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.Placement;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
 
 /**
- * Rejects new replicas on clusters where the workload's pods have been pending or refused for too long, regardless of reported capacity. {@link Scene} releases the stuck replicas for rescheduling.
+ * Rejects new replicas on clusters where the workload's pods have been pending or refused for too long, regardless of reported capacity. {@link SchedulingContext} releases the stuck replicas for rescheduling.
  */
-public final class PendingFilter implements Filter {
+public final class PendingFilter implements ClusterFilter {
     @Override
     public String name() {
         return "pending";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        for (int cluster : scene.stuck()) {
-            rulings.rule(cluster, Ruling.STAYS);
+    public void apply(SchedulingContext context, FilterResults results) {
+        for (int cluster : context.stuckClusters()) {
+            results.reject(cluster, FilterResult.KEEP_ONLY);
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return report(scene, cluster).map(PendingFilter::describe).orElse("");
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return statusOn(context, cluster).map(PendingFilter::describe).orElse("");
     }
 
-    private static String describe(Placement.ClusterStatus seen) {
-        if (seen.refusal().isPresent()) {
-            return seen.cluster() + " refuses its pods: " + seen.refusal().get().message();
+    private static String describe(Placement.ClusterStatus clusterStatus) {
+        if (clusterStatus.refusal().isPresent()) {
+            return clusterStatus.cluster() + " refuses its pods: " + clusterStatus.refusal().get().message();
         }
-        return seen.pending()
+        return clusterStatus.pending()
                 + " of its pods have been pending on "
-                + seen.cluster()
+                + clusterStatus.cluster()
                 + " since "
-                + seen.pendingSince().map(Object::toString).orElse("long ago");
+                + clusterStatus.pendingSince().map(Object::toString).orElse("long ago");
     }
 
-    private static Optional<Placement.ClusterStatus> report(Scene scene, int cluster) {
-        return scene.request().current().stream()
+    private static Optional<Placement.ClusterStatus> statusOn(SchedulingContext context, int cluster) {
+        return context.request().current().stream()
                 .flatMap(placement -> placement.status().clusters().stream())
-                .filter(seen -> seen.cluster().equals(scene.member(cluster).name()))
+                .filter(clusterStatus -> clusterStatus.cluster().equals(context.member(cluster).name()))
                 .findFirst();
     }
 }

@@ -1,29 +1,29 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.access.PlacePermission;
-import dev.portolan.model.placement.Verdict;
-import dev.portolan.model.placement.VolumePlace;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.VolumeLocation;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
  * Refuses the clusters on which the policy's author lacks the verb {@code place}. Running replicas
  * stay, so that a mistake in a RoleBinding causes no outage.
  */
-public final class PermissionFilter implements Filter {
+public final class PermissionFilter implements ClusterFilter {
     @Override
     public String name() {
-        return Verdict.NOT_PERMITTED;
+        return PlacementVerdict.NOT_PERMITTED;
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        PlacePermission permission = scene.request().permission();
+    public void apply(SchedulingContext context, FilterResults results) {
+        PlacePermission permission = context.request().permission();
         if (permission.everywhere()) {
             return;
         }
-        for (int c = 0; c < scene.size(); c++) {
-            if (!permission.allows(scene.member(c).name()) && !isFailoverTarget(scene, c)) {
-                rulings.rule(c, Ruling.STAYS);
+        for (int c = 0; c < context.clusterCount(); c++) {
+            if (!permission.allows(context.member(c).name()) && !isFailoverTarget(context, c)) {
+                results.reject(c, FilterResult.KEEP_ONLY);
             }
         }
     }
@@ -31,30 +31,30 @@ public final class PermissionFilter implements Filter {
     /**
      * A volume replica that was placed with permission may still be promoted, and needs its pods.
      */
-    private static boolean isFailoverTarget(Scene scene, int cluster) {
-        for (VolumePlace copy : scene.request().volumes()) {
-            if (copy.primary() && copy.cluster().equals(scene.member(cluster).name())) {
-                return !scene.isAt(cluster);
+    private static boolean isFailoverTarget(SchedulingContext context, int cluster) {
+        for (VolumeLocation copy : context.request().volumes()) {
+            if (copy.primary() && copy.cluster().equals(context.member(cluster).name())) {
+                return !context.isAssignedTo(cluster);
             }
         }
         return false;
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return denial(scene, scene.member(cluster).name().value());
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return denial(context, context.member(cluster).name().value());
     }
 
     @Override
-    public String awaits(Scene scene) {
-        return scene.request().permission().isNowhere() ? denial(scene, "any cluster") : "";
+    public String waitReason(SchedulingContext context) {
+        return context.request().permission().allowsNoCluster() ? denial(context, "any cluster") : "";
     }
 
-    private static String denial(Scene scene, String cluster) {
-        return scene.request().policy().display()
+    private static String denial(SchedulingContext context, String cluster) {
+        return context.request().policy().display()
                 + " may not use "
                 + cluster
                 + ": "
-                + scene.request().permission().denial();
+                + context.request().permission().denial();
     }
 }

@@ -1,38 +1,38 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.model.placement.PluginOpinion;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.model.placement.PluginResponse;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.stream.Collectors;
 
 /**
  * Rejects new replicas on clusters that an external scheduler plugin has refused. Running replicas stay.
  */
-public final class PluginFilter implements Filter {
+public final class PluginFilter implements ClusterFilter {
     @Override
     public String name() {
         return "plug-in";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        for (PluginOpinion opinion : scene.request().opinions()) {
-            for (PluginOpinion.Judgement one : opinion.clusters()) {
-                int cluster = scene.fleet().position(one.cluster());
-                if (cluster >= 0 && !one.refusal().isEmpty()) {
-                    rulings.rule(cluster, Ruling.STAYS);
+    public void apply(SchedulingContext context, FilterResults results) {
+        for (PluginResponse response : context.request().pluginResponses()) {
+            for (PluginResponse.ClusterResult verdict : response.clusters()) {
+                int cluster = context.fleet().indexOf(verdict.cluster());
+                if (cluster >= 0 && !verdict.refusal().isEmpty()) {
+                    results.reject(cluster, FilterResult.KEEP_ONLY);
                 }
             }
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return scene.request().opinions().stream()
-                .flatMap(opinion ->
-                        opinion.of(scene.member(cluster).name()).stream()
-                                .filter(one -> !one.refusal().isEmpty())
-                                .map(one -> opinion.plugin() + ": " + one.refusal()))
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return context.request().pluginResponses().stream()
+                .flatMap(response ->
+                        response.forCluster(context.member(cluster).name()).stream()
+                                .filter(verdict -> !verdict.refusal().isEmpty())
+                                .map(verdict -> response.plugin() + ": " + verdict.refusal()))
                 .collect(Collectors.joining(", "));
     }
 }

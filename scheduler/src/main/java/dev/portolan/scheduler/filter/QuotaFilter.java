@@ -1,30 +1,30 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.scheduler.fleet.Allowance;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.QuotaAllowance;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
  * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share. Assigned replicas stay.
  */
-public final class QuotaFilter implements Filter {
+public final class QuotaFilter implements ClusterFilter {
     @Override
     public String name() {
         return "quota";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        Allowance allowance = scene.allowance();
-        int minimum = scene.minimumShare();
-        for (int c = 0; c < scene.size() && !allowance.isUnlimited(); c++) {
-            if (allowance.inAll() < minimum || allowance.on(c) < minimum) {
-                rulings.rule(c, Ruling.STAYS);
+    public void apply(SchedulingContext context, FilterResults results) {
+        QuotaAllowance allowance = context.quota();
+        int minimum = context.minimumShare();
+        for (int c = 0; c < context.clusterCount() && !allowance.isUnlimited(); c++) {
+            if (allowance.maxTotal() < minimum || allowance.maxOn(c) < minimum) {
+                results.reject(c, FilterResult.KEEP_ONLY);
             }
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return scene.allowance().refusalOn(cluster, scene.request().workload().replicas());
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return context.quota().explainLimitOn(cluster, context.request().workload().replicas());
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -10,53 +10,53 @@ import java.util.Optional;
 /**
  * Rejects new replicas on clusters that are not ready. Existing replicas stay until the toleration of {@code portolan.dev/unreachable} expires, counted from {@link MemberCluster#lostSince}.
  */
-public final class ReadinessFilter implements Filter {
+public final class ReadinessFilter implements ClusterFilter {
     @Override
     public String name() {
         return "readiness";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        for (int cluster : scene.fleet().silent()) {
+    public void apply(SchedulingContext context, FilterResults results) {
+        for (int cluster : context.fleet().notReady()) {
             boolean stays =
-                    leavesAt(scene, cluster)
-                            .map(instant -> scene.now().isBefore(instant))
+                    evictionTime(context, cluster)
+                            .map(instant -> context.now().isBefore(instant))
                             .orElse(true);
-            rulings.rule(cluster, stays ? Ruling.STAYS : Ruling.LEAVES);
+            results.reject(cluster, stays ? FilterResult.KEEP_ONLY : FilterResult.EVICT);
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        MemberCluster member = scene.member(cluster);
+    public String explainRejection(SchedulingContext context, int cluster) {
+        MemberCluster member = context.member(cluster);
         Optional<Instant> since = member.notReadySince();
         if (since.isEmpty()) {
             return member.name() + " has not reported that it is ready";
         }
-        String away = member.name() + " has not been ready since " + since.get();
+        String notReady = member.name() + " has not been ready since " + since.get();
         if (member.lostSince().isEmpty()) {
-            return away
+            return notReady
                     + member.condition(MemberCluster.SERVING)
                             .map(serving -> "; " + serving.message())
                             .orElse("");
         }
-        return leavesAt(scene, cluster)
+        return evictionTime(context, cluster)
                 .map(instant ->
-                        scene.now().isBefore(instant)
-                                ? away + "; existing replicas stay until " + instant
-                                : away
+                        context.now().isBefore(instant)
+                                ? notReady + "; existing replicas stay until " + instant
+                                : notReady
                                         + ", longer than the "
-                                        + limit(scene).orElse(Duration.ZERO).toSeconds()
+                                        + toleration(context).orElse(Duration.ZERO).toSeconds()
                                         + " s that are tolerated")
-                .orElse(away + "; existing replicas stay");
+                .orElse(notReady + "; existing replicas stay");
     }
 
-    private static Optional<Instant> leavesAt(Scene scene, int cluster) {
-        return scene.member(cluster).lostSince().flatMap(since -> limit(scene).map(since::plus));
+    private static Optional<Instant> evictionTime(SchedulingContext context, int cluster) {
+        return context.member(cluster).lostSince().flatMap(since -> toleration(context).map(since::plus));
     }
 
-    private static Optional<Duration> limit(Scene scene) {
-        return scene.request().policy().spec().unreachableLimit();
+    private static Optional<Duration> toleration(SchedulingContext context) {
+        return context.request().policy().spec().unreachableToleration();
     }
 }

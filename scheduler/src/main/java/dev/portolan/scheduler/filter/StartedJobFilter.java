@@ -3,7 +3,7 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
 
@@ -11,47 +11,47 @@ import java.util.Optional;
  * Keeps a Job in the clusters where it has started, since a move would repeat finished work. The
  * Job is free to move if those clusters are lost or cannot run its pods.
  */
-public final class StartedJobFilter implements Filter {
+public final class StartedJobFilter implements ClusterFilter {
     @Override
     public String name() {
         return "started";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        if (startedOn(scene).isEmpty()) {
+    public void apply(SchedulingContext context, FilterResults results) {
+        if (startedOn(context).isEmpty()) {
             return;
         }
-        for (int cluster = 0; cluster < scene.size(); cluster++) {
-            if (!scene.isAt(cluster)) {
-                rulings.rule(cluster, Ruling.STAYS);
+        for (int cluster = 0; cluster < context.clusterCount(); cluster++) {
+            if (!context.isAssignedTo(cluster)) {
+                results.reject(cluster, FilterResult.KEEP_ONLY);
             }
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return startedOn(scene)
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return startedOn(context)
                 .map(member -> "the Job has started on " + member + " and finishes there")
                 .orElse("");
     }
 
-    private static Optional<ClusterName> startedOn(Scene scene) {
-        WorkloadRef ref = scene.request().workload().ref();
+    private static Optional<ClusterName> startedOn(SchedulingContext context) {
+        WorkloadRef ref = context.request().workload().ref();
         if (!ref.isBatch() || !ref.kind().equals("Job")) {
             return Optional.empty();
         }
-        return scene.request().current().stream()
+        return context.request().current().stream()
                 .flatMap(placement -> placement.status().clusters().stream())
-                .filter(seen -> seen.applied().isPresent())
+                .filter(clusterStatus -> clusterStatus.applied().isPresent())
                 .map(Placement.ClusterStatus::cluster)
-                .filter(member -> canFinish(scene, scene.fleet().position(member)))
+                .filter(member -> canFinish(context, context.fleet().indexOf(member)))
                 .findFirst();
     }
 
-    private static boolean canFinish(Scene scene, int cluster) {
+    private static boolean canFinish(SchedulingContext context, int cluster) {
         return cluster >= 0
-                && scene.current(cluster) > 0
-                && scene.member(cluster).lostSince().isEmpty();
+                && context.replicasOn(cluster) > 0
+                && context.member(cluster).lostSince().isEmpty();
     }
 }

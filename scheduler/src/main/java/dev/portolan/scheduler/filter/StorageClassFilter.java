@@ -1,9 +1,9 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.StorageOffer;
-import dev.portolan.model.workload.VolumeNeed;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.workload.VolumeRequirement;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
 
@@ -12,62 +12,62 @@ import java.util.Optional;
  * 
  * <p>The member's storage class map translates the class name; an unmapped name is used as is, and an empty name means the member's default class.
  */
-public final class StorageClassFilter implements Filter {
+public final class StorageClassFilter implements ClusterFilter {
     @Override
     public String name() {
         return "storage";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        for (VolumeNeed need : scene.request().workload().volumes()) {
-            for (int c = 0; c < scene.size(); c++) {
-                if (rulings.isOpen(c) && !isOffered(scene, c, need)) {
-                    rulings.rule(c, Ruling.STAYS);
+    public void apply(SchedulingContext context, FilterResults results) {
+        for (VolumeRequirement volume : context.request().workload().volumes()) {
+            for (int c = 0; c < context.clusterCount(); c++) {
+                if (results.needsEvaluation(c) && !isOffered(context, c, volume)) {
+                    results.reject(c, FilterResult.KEEP_ONLY);
                 }
             }
         }
     }
 
-    private static boolean isOffered(Scene scene, int cluster, VolumeNeed need) {
-        return offer(scene.member(cluster), need)
+    private static boolean isOffered(SchedulingContext context, int cluster, VolumeRequirement volume) {
+        return findStorageClass(context.member(cluster), volume)
                 .filter(offer ->
-                        scene.isAt(cluster)
-                                || scene.request().claims().areOn(scene.member(cluster).name())
-                                || offer.free().compareTo(need.size()) >= 0)
+                        context.isAssignedTo(cluster)
+                                || context.request().claims().hasVolumesOn(context.member(cluster).name())
+                                || offer.free().compareTo(volume.size()) >= 0)
                 .isPresent();
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        MemberCluster member = scene.member(cluster);
-        for (VolumeNeed need : scene.request().workload().volumes()) {
-            Optional<StorageOffer> offer = offer(member, need);
+    public String explainRejection(SchedulingContext context, int cluster) {
+        MemberCluster member = context.member(cluster);
+        for (VolumeRequirement volume : context.request().workload().volumes()) {
+            Optional<MemberStorageClass> offer = findStorageClass(member, volume);
             if (offer.isEmpty()) {
-                return need.storageClass().isEmpty()
+                return volume.storageClass().isEmpty()
                         ? "volume "
-                                + need.claim()
+                                + volume.claim()
                                 + " names no storage class, and "
                                 + member.name()
                                 + " has no default"
                         : "volume "
-                                + need.claim()
+                                + volume.claim()
                                 + " needs storage class "
-                                + need.storageClass()
+                                + volume.storageClass()
                                 + "; "
                                 + member.name()
                                 + " maps "
                                 + member.spec().storageClasses()
                                 + " and offers "
                                 + member.status().storage().stream()
-                                        .map(StorageOffer::name)
+                                        .map(MemberStorageClass::name)
                                         .toList();
             }
-            if (offer.get().free().compareTo(need.size()) < 0) {
+            if (offer.get().free().compareTo(volume.size()) < 0) {
                 return "volume "
-                        + need.claim()
+                        + volume.claim()
                         + " needs "
-                        + need.size()
+                        + volume.size()
                         + ", storage class "
                         + offer.get().name()
                         + " of "
@@ -80,11 +80,11 @@ public final class StorageClassFilter implements Filter {
         return "";
     }
 
-    private static Optional<StorageOffer> offer(MemberCluster member, VolumeNeed need) {
+    private static Optional<MemberStorageClass> findStorageClass(MemberCluster member, VolumeRequirement volume) {
         String name =
                 member.spec()
                         .storageClasses()
-                        .getOrDefault(need.storageClass(), need.storageClass());
+                        .getOrDefault(volume.storageClass(), volume.storageClass());
         return member.status().storage().stream()
                 .filter(offer -> name.isEmpty() ? offer.isDefault() : offer.name().equals(name))
                 .findFirst();

@@ -2,38 +2,38 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
 
 /**
  * Rejects clusters with taints that the policy does not tolerate. Taints set by an operator have no timestamp, so a toleration's time limit is ignored. {@link ReadinessFilter} handles the unreachable taint.
  */
-public final class TaintFilter implements Filter {
+public final class TaintFilter implements ClusterFilter {
     @Override
     public String name() {
         return "taint";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        for (int cluster : scene.fleet().tainted()) {
-            worst(scene, cluster)
+    public void apply(SchedulingContext context, FilterResults results) {
+        for (int cluster : context.fleet().tainted()) {
+            strictestUntolerated(context, cluster)
                     .map(taint ->
-                            taint.effect() == Taint.Effect.NoExecute ? Ruling.LEAVES : Ruling.STAYS)
-                    .ifPresent(ruling -> rulings.rule(cluster, ruling));
+                            taint.effect() == Taint.Effect.NoExecute ? FilterResult.EVICT : FilterResult.KEEP_ONLY)
+                    .ifPresent(result -> results.reject(cluster, result));
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        return worst(scene, cluster)
+    public String explainRejection(SchedulingContext context, int cluster) {
+        return strictestUntolerated(context, cluster)
                 .map(taint ->
-                        scene.member(cluster).name()
+                        context.member(cluster).name()
                                 + " has the taint "
-                                + print(taint)
+                                + format(taint)
                                 + ", which "
-                                + scene.request().policy().display()
+                                + context.request().policy().display()
                                 + " does not tolerate")
                 .orElse("");
     }
@@ -41,24 +41,24 @@ public final class TaintFilter implements Filter {
     /**
  * Returns the strictest untolerated taint, or the first of equally strict ones.
  */
-    private static Optional<Taint> worst(Scene scene, int cluster) {
-        PlacementPolicy.Spec policy = scene.request().policy().spec();
-        Optional<Taint> worst = Optional.empty();
-        for (Taint taint : scene.member(cluster).spec().taints()) {
+    private static Optional<Taint> strictestUntolerated(SchedulingContext context, int cluster) {
+        PlacementPolicy.Spec policy = context.request().policy().spec();
+        Optional<Taint> strictest = Optional.empty();
+        for (Taint taint : context.member(cluster).spec().taints()) {
             boolean tolerated =
                     taint.key().equals(Taint.UNREACHABLE)
                             || policy.tolerations().stream()
                                     .anyMatch(toleration -> toleration.tolerates(taint));
             if (!tolerated
-                    && worst.map(known -> taint.effect().compareTo(known.effect()) > 0)
+                    && strictest.map(previous -> taint.effect().compareTo(previous.effect()) > 0)
                             .orElse(true)) {
-                worst = Optional.of(taint);
+                strictest = Optional.of(taint);
             }
         }
-        return worst;
+        return strictest;
     }
 
-    private static String print(Taint taint) {
+    private static String format(Taint taint) {
         return taint.key()
                 + (taint.value().isEmpty() ? "" : "=" + taint.value())
                 + ":"

@@ -5,7 +5,7 @@ import dev.portolan.model.placement.ClaimLocations;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.scheduler.fleet.Scene;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,16 +17,16 @@ import java.util.TreeSet;
 /**
  * Keeps a workload with persistent data out of clusters where it would start without that data. Another cluster is allowed only for additional replicas, never as a replacement. This filter reads the results of the others, so it runs last.
  */
-public final class VolumeAffinityFilter implements Filter {
+public final class VolumeAffinityFilter implements ClusterFilter {
     @Override
     public String name() {
         return "volume-affinity";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        PlacementRequest request = scene.request();
-        if (!request.staysWithVolumes()) {
+    public void apply(SchedulingContext context, FilterResults results) {
+        PlacementRequest request = context.request();
+        if (!request.mustStayWithVolumes()) {
             return;
         }
         ClaimLocations claims = request.claims();
@@ -34,31 +34,31 @@ public final class VolumeAffinityFilter implements Filter {
         if (pinned.isEmpty()) {
             claims.shared().values().stream()
                     .flatMap(Set::stream)
-                    .filter(claims::admits)
+                    .filter(claims::hasSharedClaimsOn)
                     .forEach(cluster -> pinned.put(cluster, 0));
         }
         if (pinned.isEmpty()
                 ? claims.equals(ClaimLocations.NONE)
-                : pinned.keySet().stream().allMatch(claims::admits)
-                        && mayExpand(scene, rulings, pinned)) {
+                : pinned.keySet().stream().allMatch(claims::hasSharedClaimsOn)
+                        && mayExpand(context, results, pinned)) {
             return;
         }
-        for (int c = 0; c < scene.size(); c++) {
-            ClusterName cluster = scene.member(c).name();
-            if (!pinned.containsKey(cluster) || !claims.admits(cluster)) {
-                rulings.rule(c, Ruling.BARRED);
+        for (int c = 0; c < context.clusterCount(); c++) {
+            ClusterName cluster = context.member(c).name();
+            if (!pinned.containsKey(cluster) || !claims.hasSharedClaimsOn(cluster)) {
+                results.reject(c, FilterResult.FORBID);
             }
         }
     }
 
     private static boolean mayExpand(
-            Scene scene, Rulings rulings, Map<ClusterName, Integer> pinned) {
-        PlacementPolicy.Spec policy = scene.request().policy().spec();
-        Workload workload = scene.request().workload();
+            SchedulingContext context, FilterResults results, Map<ClusterName, Integer> pinned) {
+        PlacementPolicy.Spec policy = context.request().policy().spec();
+        Workload workload = context.request().workload();
         long usable =
                 pinned.keySet().stream()
-                        .mapToInt(scene.fleet()::position)
-                        .filter(c -> c >= 0 && rulings.of(c).keeps())
+                        .mapToInt(context.fleet()::indexOf)
+                        .filter(c -> c >= 0 && results.get(c).keepsReplicas())
                         .count();
         if (usable < pinned.size()
                 || policy.spread().stream().anyMatch(level -> level.maxGroups() > 0)) {
@@ -77,29 +77,29 @@ public final class VolumeAffinityFilter implements Filter {
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
+    public String explainRejection(SchedulingContext context, int cluster) {
         return "%s, and it would start without them on %s (volumeAffinity: None in the policy allows that for unprotected volumes)"
-                .formatted(awaits(scene), scene.member(cluster).name());
+                .formatted(waitReason(context), context.member(cluster).name());
     }
 
     @Override
-    public String awaits(Scene scene) {
-        ClaimLocations claims = scene.request().claims();
+    public String waitReason(SchedulingContext context) {
+        ClaimLocations claims = context.request().claims();
         if (!claims.unlisted().isEmpty()) {
             return "its volumes may be on %s, where there are too many claims to list"
                     .formatted(new TreeSet<>(claims.unlisted()));
         }
-        Set<ClusterName> pinned = scene.request().pinnedByVolumes().keySet();
-        List<String> places = new ArrayList<>();
+        Set<ClusterName> pinned = context.request().pinnedByVolumes().keySet();
+        List<String> locations = new ArrayList<>();
         if (!pinned.isEmpty()) {
-            places.add(pinned.toString());
+            locations.add(pinned.toString());
         }
         new TreeMap<>(claims.shared())
                 .forEach((claim, clusters) -> {
                     if (pinned.isEmpty() || !clusters.containsAll(pinned)) {
-                        places.add(new TreeSet<>(clusters) + " (claim " + claim + ")");
+                        locations.add(new TreeSet<>(clusters) + " (claim " + claim + ")");
                     }
                 });
-        return "its volumes are on " + String.join(" and ", places);
+        return "its volumes are on " + String.join(" and ", locations);
     }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.model.placement.Neighbour;
-import dev.portolan.model.policy.WorkloadTerm;
+import dev.portolan.model.placement.RelatedWorkload;
+import dev.portolan.model.policy.WorkloadAffinityTerm;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.scheduler.fleet.Scene;
-import dev.portolan.scheduler.fleet.Whereabouts;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.NeighbourLocations;
 
 import java.util.BitSet;
 import java.util.List;
@@ -15,116 +15,116 @@ import java.util.function.IntPredicate;
  * 
  * <p>Domains that the matching workloads must also leave are ignored, so that they do not wait for each other. This filter therefore runs after the cluster affinity, taint and readiness filters. A workload is never evicted to follow workloads that must themselves follow it.
  */
-public final class WorkloadAffinityFilter implements Filter {
+public final class WorkloadAffinityFilter implements ClusterFilter {
     @Override
     public String name() {
         return "workload-affinity";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        List<WorkloadTerm> terms = terms(scene);
+    public void apply(SchedulingContext context, FilterResults results) {
+        List<WorkloadAffinityTerm> terms = terms(context);
         if (terms.isEmpty()) {
             return;
         }
-        BitSet open = new BitSet();
-        BitSet openToOthers = new BitSet();
-        for (int c = 0; c < scene.size(); c++) {
-            boolean keeps = rulings.of(c).keeps();
-            open.set(c, keeps);
-            openToOthers.set(c, keeps || rulings.by(c) instanceof AffinityFilter);
+        BitSet allowed = new BitSet();
+        BitSet allowedForOtherPolicies = new BitSet();
+        for (int c = 0; c < context.clusterCount(); c++) {
+            boolean keeps = results.get(c).keepsReplicas();
+            allowed.set(c, keeps);
+            allowedForOtherPolicies.set(c, keeps || results.rejectedBy(c) instanceof ClusterAffinityFilter);
         }
-        terms.forEach(term -> rule(term, scene, open, openToOthers, rulings));
+        terms.forEach(term -> applyTerm(term, context, allowed, allowedForOtherPolicies, results));
     }
 
     /**
- * @param open the clusters where workloads of this policy may stay
- * @param openToOthers the clusters where workloads of other policies may stay
+ * @param allowed the clusters where workloads of this policy may stay
+ * @param allowedForOtherPolicies the clusters where workloads of other policies may stay
  */
-    private static void rule(
-            WorkloadTerm term, Scene scene, BitSet open, BitSet openToOthers, Rulings rulings) {
-        Whereabouts others = Whereabouts.of(scene, term);
-        int[] placeOf = others.placeOf();
-        BitSet places = new BitSet();
-        IntPredicate lasts = places(open, placeOf)::get;
-        IntPredicate lastsForOthers = places(openToOthers, placeOf)::get;
-        String policy = scene.request().policy().display();
-        for (Neighbour other : others.neighbours()) {
-            others.addPlaces(other, other.policy().equals(policy) ? lasts : lastsForOthers, places);
+    private static void applyTerm(
+            WorkloadAffinityTerm term, SchedulingContext context, BitSet allowed, BitSet allowedForOtherPolicies, FilterResults results) {
+        NeighbourLocations locations = NeighbourLocations.of(context, term);
+        int[] domainOf = locations.domainOf();
+        BitSet domains = new BitSet();
+        IntPredicate isViable = domainsOf(allowed, domainOf)::get;
+        IntPredicate isViableForOtherPolicies = domainsOf(allowedForOtherPolicies, domainOf)::get;
+        String policy = context.request().policy().display();
+        for (RelatedWorkload neighbour : locations.neighbours()) {
+            locations.addDomains(neighbour, neighbour.policy().equals(policy) ? isViable : isViableForOtherPolicies, domains);
         }
-        boolean nowhere = places.isEmpty();
-        if (means(term, scene)) {
-            if (nowhere) {
+        boolean noMatch = domains.isEmpty();
+        if (matchesSelf(term, context)) {
+            if (noMatch) {
                 return;
             }
-            for (int c = 0; c < placeOf.length; c++) {
-                if (scene.current(c) > 0) {
-                    places.set(placeOf[c]);
+            for (int c = 0; c < domainOf.length; c++) {
+                if (context.replicasOn(c) > 0) {
+                    domains.set(domainOf[c]);
                 }
             }
         }
-        boolean theyFollow = others.neighbours().stream().allMatch(Neighbour::follows);
-        for (int c = 0; c < placeOf.length; c++) {
-            if (!places.get(placeOf[c])) {
-                rulings.rule(c, nowhere || theyFollow ? Ruling.STAYS : Ruling.LEAVES);
+        boolean allFollowThisWorkload = locations.neighbours().stream().allMatch(RelatedWorkload::requiresColocation);
+        for (int c = 0; c < domainOf.length; c++) {
+            if (!domains.get(domainOf[c])) {
+                results.reject(c, noMatch || allFollowThisWorkload ? FilterResult.KEEP_ONLY : FilterResult.EVICT);
             }
         }
     }
 
-    private static BitSet places(BitSet clusters, int[] placeOf) {
-        BitSet places = new BitSet();
-        clusters.stream().forEach(cluster -> places.set(placeOf[cluster]));
-        return places;
+    private static BitSet domainsOf(BitSet clusters, int[] domainOf) {
+        BitSet domains = new BitSet();
+        clusters.stream().forEach(cluster -> domains.set(domainOf[cluster]));
+        return domains;
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
-        List<WorkloadTerm> terms = terms(scene);
-        WorkloadTerm missed =
+    public String explainRejection(SchedulingContext context, int cluster) {
+        List<WorkloadAffinityTerm> terms = terms(context);
+        WorkloadAffinityTerm unmetTerm =
                 terms.stream()
-                        .filter(term -> Whereabouts.of(scene, term).near(cluster).isEmpty())
+                        .filter(term -> NeighbourLocations.of(context, term).describeColocated(cluster).isEmpty())
                         .findFirst()
                         .orElse(terms.getFirst());
-        Whereabouts others = Whereabouts.of(scene, missed);
-        return others.first()
-                .map(where ->
+        NeighbourLocations locations = NeighbourLocations.of(context, unmetTerm);
+        return locations.describeFirst()
+                .map(location ->
                         "no workload with "
-                                + missed.display()
+                                + unmetTerm.display()
                                 + " runs "
-                                + others.in(cluster)
+                                + locations.describeDomain(cluster)
                                 + ", as "
-                                + scene.request().policy().display()
+                                + context.request().policy().display()
                                 + " requires; "
-                                + where)
-                .orElseGet(() -> waitsFor(missed));
+                                + location)
+                .orElseGet(() -> describeWait(unmetTerm));
     }
 
     @Override
-    public String awaits(Scene scene) {
-        return terms(scene).stream()
+    public String waitReason(SchedulingContext context) {
+        return terms(context).stream()
                 .filter(term ->
-                        !means(term, scene) && Whereabouts.of(scene, term).neighbours().isEmpty())
+                        !matchesSelf(term, context) && NeighbourLocations.of(context, term).neighbours().isEmpty())
                 .findFirst()
-                .map(WorkloadAffinityFilter::waitsFor)
+                .map(WorkloadAffinityFilter::describeWait)
                 .orElse("");
     }
 
-    private static String waitsFor(WorkloadTerm term) {
+    private static String describeWait(WorkloadAffinityTerm term) {
         return "waits for a workload with " + term.display() + ", but none is running";
     }
 
     /**
  * Returns true if the term matches the workload being scheduled.
  */
-    private static boolean means(WorkloadTerm term, Scene scene) {
-        Workload workload = scene.request().workload();
+    private static boolean matchesSelf(WorkloadAffinityTerm term, SchedulingContext context) {
+        Workload workload = context.request().workload();
         return term.matches(
                 workload.ref().namespace(), workload.ref().namespace(), workload.labels());
     }
 
-    private static List<WorkloadTerm> terms(Scene scene) {
-        return scene.request().workload().request().pods() == 0
+    private static List<WorkloadAffinityTerm> terms(SchedulingContext context) {
+        return context.request().workload().request().pods() == 0
                 ? List.of()
-                : scene.request().policy().spec().workloadAffinity().required();
+                : context.request().policy().spec().workloadAffinity().required();
     }
 }

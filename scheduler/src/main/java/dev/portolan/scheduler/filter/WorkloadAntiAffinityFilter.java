@@ -1,9 +1,9 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.model.placement.Neighbour;
-import dev.portolan.model.policy.WorkloadTerm;
-import dev.portolan.scheduler.fleet.Scene;
-import dev.portolan.scheduler.fleet.Whereabouts;
+import dev.portolan.model.placement.RelatedWorkload;
+import dev.portolan.model.policy.WorkloadAffinityTerm;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.NeighbourLocations;
 
 import java.util.BitSet;
 import java.util.List;
@@ -13,72 +13,72 @@ import java.util.stream.Stream;
 /**
  * Enforces required {@code workloadAntiAffinity} in both directions: this workload's terms against others, and their terms against it. If two conflicting workloads already share a failure domain, the one whose policy has the term is evicted.
  */
-public final class WorkloadAntiAffinityFilter implements Filter {
+public final class WorkloadAntiAffinityFilter implements ClusterFilter {
     @Override
     public String name() {
         return "workload-anti-affinity";
     }
 
     @Override
-    public void rule(Scene scene, Rulings rulings) {
-        if (scene.view().neighbours().isEmpty()) {
+    public void apply(SchedulingContext context, FilterResults results) {
+        if (context.view().relatedWorkloads().isEmpty()) {
             return;
         }
-        avoided(scene).forEach(others -> rule(others, Ruling.LEAVES, rulings));
-        repelling(scene).forEach(others -> rule(others, Ruling.STAYS, rulings));
+        avoided(context).forEach(locations -> rejectDomains(locations, FilterResult.EVICT, results));
+        repelling(context).forEach(locations -> rejectDomains(locations, FilterResult.KEEP_ONLY, results));
     }
 
-    private static void rule(Whereabouts others, Ruling ruling, Rulings rulings) {
-        BitSet places = others.places();
-        int[] placeOf = others.placeOf();
-        for (int c = 0; c < placeOf.length; c++) {
-            if (places.get(placeOf[c])) {
-                rulings.rule(c, ruling);
+    private static void rejectDomains(NeighbourLocations locations, FilterResult result, FilterResults results) {
+        BitSet domains = locations.domains();
+        int[] domainOf = locations.domainOf();
+        for (int c = 0; c < domainOf.length; c++) {
+            if (domains.get(domainOf[c])) {
+                results.reject(c, result);
             }
         }
     }
 
     @Override
-    public String refusal(Scene scene, int cluster) {
+    public String explainRejection(SchedulingContext context, int cluster) {
         Optional<String> avoided =
-                avoided(scene)
-                        .flatMap(others -> others.near(cluster).stream())
+                avoided(context)
+                        .flatMap(locations -> locations.describeColocated(cluster).stream())
                         .findFirst()
-                        .map(where ->
-                                where + ", which violates the anti-affinity of " + scene.request().policy().display());
+                        .map(location ->
+                                location + ", which violates the anti-affinity of " + context.request().policy().display());
         return avoided.or(() ->
-                        repelling(scene)
-                                .flatMap(others ->
-                                        others
-                                                .near(cluster)
-                                                .map(where -> where + keeps(others))
+                        repelling(context)
+                                .flatMap(locations ->
+                                        locations
+                                                .describeColocated(cluster)
+                                                .map(location -> location + describeReverseRule(locations))
                                                 .stream())
                                 .findFirst())
                 .orElse("");
     }
 
-    private static String keeps(Whereabouts others) {
-        return ", and the anti-affinity of " + others.neighbours().getFirst().policy() + " excludes this workload";
+    private static String describeReverseRule(NeighbourLocations locations) {
+        return ", and the anti-affinity of " + locations.neighbours().getFirst().policy() + " excludes this workload";
     }
 
     /**
  * Returns the locations of the matching workloads for each of this policy's terms.
  */
-    private static Stream<Whereabouts> avoided(Scene scene) {
-        List<WorkloadTerm> terms =
-                scene.request().policy().spec().workloadAntiAffinity().required();
-        return scene.request().workload().request().pods() == 0
+    private static Stream<NeighbourLocations> avoided(SchedulingContext context) {
+        List<WorkloadAffinityTerm> terms =
+                context.request().policy().spec().workloadAntiAffinity().required();
+        return context.request().workload().request().pods() == 0
                 ? Stream.empty()
-                : terms.stream().map(term -> Whereabouts.of(scene, term));
+                : terms.stream().map(term -> NeighbourLocations.of(context, term));
     }
 
     /**
  * Returns the locations of each workload whose anti-affinity matches this one.
  */
-    private static Stream<Whereabouts> repelling(Scene scene) {
-        return scene.view().neighbours().stream()
-                .flatMap((Neighbour other) ->
-                        other.repels().stream()
-                                .map(by -> new Whereabouts(scene, by, List.of(other))));
+    private static Stream<NeighbourLocations> repelling(SchedulingContext context) {
+        return context.view().relatedWorkloads().stream()
+                .flatMap((RelatedWorkload neighbour) ->
+                        neighbour.antiAffinityKeys().stream()
+                                .map(topologyKey -> new NeighbourLocations(context, topologyKey, List.of(neighbour))));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler.rebalance;
 
-import dev.portolan.model.rebalance.Value;
+import dev.portolan.model.rebalance.ObjectiveValue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,36 +18,36 @@ final class LocalSearch {
     /**
  * Temperatures are fractions of the mean cost per workload.
  */
-    private static final double HOT = 0.05;
+    private static final double INITIAL_TEMPERATURE = 0.05;
 
-    private static final double COLD = 0.0005;
+    private static final double FINAL_TEMPERATURE = 0.0005;
 
     /**
  * One in this many random moves takes a single replica instead of a whole share.
  */
-    private static final int SINGLE = 5;
+    private static final int SINGLE_REPLICA_ODDS = 5;
 
-    private final Layout layout;
-    private final int workloads;
-    private final int clusters;
+    private final ReplicaLayout layout;
+    private final int workloadCount;
+    private final int clusterCount;
     private final SplittableRandom random;
-    private final long most;
+    private final long maxSteps;
     private long steps;
 
-    LocalSearch(Layout layout, int workloads, int clusters, long seed, long steps) {
+    LocalSearch(ReplicaLayout layout, int workloadCount, int clusterCount, long seed, long steps) {
         this.layout = layout;
-        this.workloads = workloads;
-        this.clusters = clusters;
+        this.workloadCount = workloadCount;
+        this.clusterCount = clusterCount;
         this.random = new SplittableRandom(seed);
-        this.most = steps;
+        this.maxSteps = steps;
     }
 
     void run() {
-        if (workloads == 0 || clusters < 2) {
+        if (workloadCount == 0 || clusterCount < 2) {
             return;
         }
         descend();
-        Value before = layout.value();
+        ObjectiveValue before = layout.value();
         int[][] shares = shares();
         anneal();
         descend();
@@ -57,11 +57,11 @@ final class LocalSearch {
     }
 
     private int[][] shares() {
-        return IntStream.range(0, workloads).mapToObj(layout::shares).toArray(int[][]::new);
+        return IntStream.range(0, workloadCount).mapToObj(layout::shares).toArray(int[][]::new);
     }
 
     private void restore(int[][] shares) {
-        for (int w = 0; w < workloads; w++) {
+        for (int w = 0; w < workloadCount; w++) {
             layout.restore(w, shares[w]);
         }
     }
@@ -70,9 +70,9 @@ final class LocalSearch {
  * Applies improvements until no single move, with or without an ejection, helps.
  */
     private void descend() {
-        int idle = 0;
-        for (int w = 0; idle < workloads; w = (w + 1) % workloads) {
-            idle = improve(w) ? 0 : idle + 1;
+        int unimproved = 0;
+        for (int w = 0; unimproved < workloadCount; w = (w + 1) % workloadCount) {
+            unimproved = improve(w) ? 0 : unimproved + 1;
         }
     }
 
@@ -85,50 +85,50 @@ final class LocalSearch {
  * Applies a workload's best improving move, with an ejection if needed. Returns false if there is none.
  */
     private boolean improve(int workload) {
-        Value best = layout.value();
+        ObjectiveValue best = layout.value();
         List<Step> found = List.of();
-        for (int from = Layout.NOWHERE; from < clusters; from++) {
-            int there = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
-            for (int to = 0; there > 0 && to < clusters; to++) {
-                int all = to == from ? 0 : Math.min(there, layout.most(workload, to));
-                for (int replicas = all; replicas > 0; replicas = replicas > 1 ? 1 : 0) {
+        for (int from = ReplicaLayout.UNPLACED; from < clusterCount; from++) {
+            int atSource = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
+            for (int to = 0; atSource > 0 && to < clusterCount; to++) {
+                int movable = to == from ? 0 : Math.min(atSource, layout.headroom(workload, to));
+                for (int replicas = movable; replicas > 0; replicas = replicas > 1 ? 1 : 0) {
                     Step step = new Step(workload, from, to, replicas);
-                    make(step);
+                    apply(step);
                     if (layout.value().isBetterThan(best)) {
-                        Step other = layout.holds(to) ? null : eject(to, workload, best);
-                        if (layout.holds(to)) {
+                        Step ejection = layout.isWithinCapacity(to) ? null : bestEjection(to, workload, best);
+                        if (layout.isWithinCapacity(to)) {
                             best = layout.value();
                             found = List.of(step);
-                        } else if (other != null) {
-                            make(other);
+                        } else if (ejection != null) {
+                            apply(ejection);
                             best = layout.value();
-                            found = List.of(step, other);
-                            undo(other);
+                            found = List.of(step, ejection);
+                            undo(ejection);
                         }
                     }
                     undo(step);
                 }
             }
         }
-        found.forEach(this::make);
+        found.forEach(this::apply);
         return !found.isEmpty();
     }
 
     /**
  * Returns the best move that relieves an overfull cluster and beats {@code bound}, or null.
  */
-    private @Nullable Step eject(int full, int newcomer, Value bound) {
-        Value best = bound;
+    private @Nullable Step bestEjection(int overfullCluster, int incomingWorkload, ObjectiveValue bound) {
+        ObjectiveValue best = bound;
         Step found = null;
-        for (int w = 0; w < workloads; w++) {
-            int there = w == newcomer ? 0 : layout.share(w, full);
-            for (int to = 0; there > 0 && to < clusters; to++) {
-                if (to != full && layout.most(w, to) >= there) {
-                    Step step = new Step(w, full, to, there);
-                    make(step);
+        for (int w = 0; w < workloadCount; w++) {
+            int atSource = w == incomingWorkload ? 0 : layout.share(w, overfullCluster);
+            for (int to = 0; atSource > 0 && to < clusterCount; to++) {
+                if (to != overfullCluster && layout.headroom(w, to) >= atSource) {
+                    Step step = new Step(w, overfullCluster, to, atSource);
+                    apply(step);
                     if (layout.value().isBetterThan(best)
-                            && layout.holds(to)
-                            && layout.holds(full)) {
+                            && layout.isWithinCapacity(to)
+                            && layout.isWithinCapacity(overfullCluster)) {
                         best = layout.value();
                         found = step;
                     }
@@ -139,7 +139,7 @@ final class LocalSearch {
         return found;
     }
 
-    private void make(Step step) {
+    private void apply(Step step) {
         steps++;
         layout.move(step.workload(), step.from(), step.to(), step.replicas());
     }
@@ -149,90 +149,90 @@ final class LocalSearch {
     }
 
     private void anneal() {
-        double mean = Math.max(1, layout.value().cost() / workloads);
-        long begin = steps;
-        while (steps < most) {
-            double progress = (double) (steps - begin) / (most - begin);
-            double loss = mean * HOT * Math.pow(COLD / HOT, progress);
-            wander(-loss * Math.log(1 - random.nextDouble()));
+        double meanCost = Math.max(1, layout.value().cost() / workloadCount);
+        long firstStep = steps;
+        while (steps < maxSteps) {
+            double progress = (double) (steps - firstStep) / (maxSteps - firstStep);
+            double temperature = meanCost * INITIAL_TEMPERATURE * Math.pow(FINAL_TEMPERATURE / INITIAL_TEMPERATURE, progress);
+            tryRandomMove(-temperature * Math.log(1 - random.nextDouble()));
         }
     }
 
     /**
  * Applies a random move. Undoes it if it adds unplaced replicas or violations, exceeds capacity, or costs too much.
  */
-    private void wander(double loss) {
-        Value before = layout.value();
-        List<Step> made = new ArrayList<>();
-        int workload = random.nextInt(workloads);
-        int from = origin(workload);
-        int to = random.nextInt(clusters);
+    private void tryRandomMove(double maxCostIncrease) {
+        ObjectiveValue before = layout.value();
+        List<Step> applied = new ArrayList<>();
+        int workload = random.nextInt(workloadCount);
+        int from = randomSource(workload);
+        int to = random.nextInt(clusterCount);
         steps++;
         if (from == to) {
             return;
         }
-        exchange(workload, from, to, made);
-        if (!layout.holds(to)) {
-            makeRoom(to, from, workload, made);
+        exchange(workload, from, to, applied);
+        if (!layout.isWithinCapacity(to)) {
+            ejectRandomWorkload(to, from, workload, applied);
         }
-        Value after = layout.value();
-        boolean isFine =
+        ObjectiveValue after = layout.value();
+        boolean accepted =
                 after.unplaced() <= before.unplaced()
-                        && after.broken() <= before.broken()
-                        && after.cost() <= before.cost() + loss
-                        && made.stream().allMatch(step -> layout.holds(step.to()));
-        if (!isFine) {
-            made.reversed().forEach(this::undo);
+                        && after.violations() <= before.violations()
+                        && after.cost() <= before.cost() + maxCostIncrease
+                        && applied.stream().allMatch(step -> layout.isWithinCapacity(step.to()));
+        if (!accepted) {
+            applied.reversed().forEach(this::undo);
         }
     }
 
     /**
- * Returns {@link Layout#NOWHERE} if the workload has unplaced replicas, and otherwise one of its clusters at random.
+ * Returns {@link ReplicaLayout#UNPLACED} if the workload has unplaced replicas, and otherwise one of its clusters at random.
  */
-    private int origin(int workload) {
-        int from = random.nextInt(clusters);
-        for (int i = 0; i < clusters && layout.unplaced(workload) == 0; i++) {
+    private int randomSource(int workload) {
+        int from = random.nextInt(clusterCount);
+        for (int i = 0; i < clusterCount && layout.unplaced(workload) == 0; i++) {
             if (layout.share(workload, from) > 0) {
                 return from;
             }
-            from = (from + 1) % clusters;
+            from = (from + 1) % clusterCount;
         }
-        return Layout.NOWHERE;
+        return ReplicaLayout.UNPLACED;
     }
 
     /**
  * Swaps a workload's shares between two clusters, or sometimes moves a single replica.
  */
-    private void exchange(int workload, int from, int to, List<Step> made) {
-        int there = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
-        int back = from < 0 ? 0 : layout.share(workload, to);
-        boolean isOne = there == back || random.nextInt(SINGLE) == 0;
-        shift(workload, from, to, isOne ? Math.min(1, there) : there, made);
-        shift(workload, to, from, isOne ? 0 : back, made);
+    private void exchange(int workload, int from, int to, List<Step> applied) {
+        int atSource = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
+        int atTarget = from < 0 ? 0 : layout.share(workload, to);
+        boolean singleReplica = atSource == atTarget || random.nextInt(SINGLE_REPLICA_ODDS) == 0;
+        moveIfAllowed(workload, from, to, singleReplica ? Math.min(1, atSource) : atSource, applied);
+        moveIfAllowed(workload, to, from, singleReplica ? 0 : atTarget, applied);
     }
 
-    private void shift(int workload, int from, int to, int replicas, List<Step> made) {
-        if (replicas > 0 && layout.most(workload, to) >= replicas) {
+    private void moveIfAllowed(int workload, int from, int to, int replicas, List<Step> applied) {
+        if (replicas > 0 && layout.headroom(workload, to) >= replicas) {
             Step step = new Step(workload, from, to, replicas);
-            make(step);
-            made.add(step);
+            apply(step);
+            applied.add(step);
         }
     }
 
     /**
  * Moves another workload out of the overfull cluster, to the vacated cluster or a random one.
  */
-    private void makeRoom(int full, int free, int newcomer, List<Step> made) {
-        int other = random.nextInt(workloads);
-        for (int i = 0; i < workloads; i++) {
-            if (other != newcomer && layout.share(other, full) > 0) {
-                int to = free < 0 || random.nextBoolean() ? random.nextInt(clusters) : free;
-                if (to != full) {
-                    exchange(other, full, to, made);
+    private void ejectRandomWorkload(int overfullCluster, int vacatedCluster, int incomingWorkload, List<Step> applied) {
+        int other = random.nextInt(workloadCount);
+        for (int i = 0; i < workloadCount; i++) {
+            if (other != incomingWorkload && layout.share(other, overfullCluster) > 0) {
+                int to = vacatedCluster < 0 || random.nextBoolean() ? random.nextInt(clusterCount) : vacatedCluster;
+                if (to != overfullCluster) {
+                    exchange(other, overfullCluster, to, applied);
                 }
                 return;
             }
-            other = (other + 1) % workloads;
+            other = (other + 1) % workloadCount;
         }
     }
 }

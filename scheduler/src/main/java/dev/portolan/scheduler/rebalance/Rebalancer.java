@@ -2,12 +2,12 @@ package dev.portolan.scheduler.rebalance;
 
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.rebalance.Budget;
-import dev.portolan.model.rebalance.Move;
+import dev.portolan.model.rebalance.RebalanceBudget;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.rebalance.MoveProposer;
-import dev.portolan.model.rebalance.Proposal;
-import dev.portolan.model.rebalance.Value;
-import dev.portolan.scheduler.Profile;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.scheduler.SchedulerProfile;
 
 import java.time.Instant;
 import java.util.List;
@@ -18,17 +18,17 @@ import java.util.List;
  * <p>Deterministic: the search counts steps instead of reading a clock. Memory grows with workloads times clusters.
  */
 public final class Rebalancer implements MoveProposer {
-    private static final long SEED = 1;
-    private static final long STEPS = 300_000;
+    private static final long DEFAULT_SEED = 1;
+    private static final long DEFAULT_STEPS = 300_000;
 
-    private final Profile profile;
+    private final SchedulerProfile profile;
     private final long seed;
     private final long steps;
 
     /**
  * @param steps the number of moves to try
  */
-    public Rebalancer(Profile profile, long seed, long steps) {
+    public Rebalancer(SchedulerProfile profile, long seed, long steps) {
         this.profile = profile;
         this.seed = seed;
         this.steps = steps;
@@ -38,26 +38,26 @@ public final class Rebalancer implements MoveProposer {
  * Returns a rebalancer whose search takes a second or two on a typical federation.
  */
     public static Rebalancer standard() {
-        return new Rebalancer(Profile.standard(), SEED, STEPS);
+        return new Rebalancer(SchedulerProfile.standard(), DEFAULT_SEED, DEFAULT_STEPS);
     }
 
     @Override
-    public Proposal propose(
-            FleetView view, List<PlacementRequest> requests, Budget budget, Instant now) {
-        Objective objective = Objective.of(profile, view, requests, now);
-        int[][] start = Layout.current(objective);
-        Layout layout = new Layout(objective, start, true);
+    public RebalanceProposal propose(
+            FleetView view, List<PlacementRequest> requests, RebalanceBudget budget, Instant now) {
+        PlacementObjective objective = PlacementObjective.of(profile, view, requests, now);
+        int[][] start = ReplicaLayout.currentShares(objective);
+        ReplicaLayout layout = new ReplicaLayout(objective, start, true);
         new LocalSearch(layout, start.length, view.members().size(), seed, steps).run();
-        List<List<Move>> waves =
-                new Waves(objective, start, layout, budget, c -> view.members().get(c).name())
+        List<List<ReplicaMove>> waves =
+                new MoveWavePlanner(objective, start, layout, budget, c -> view.members().get(c).name())
                         .plan();
-        Value before = objective.value();
-        Value after = before;
-        for (List<Move> wave : waves) {
-            for (Move move : wave) {
+        ObjectiveValue before = objective.value();
+        ObjectiveValue after = before;
+        for (List<ReplicaMove> wave : waves) {
+            for (ReplicaMove move : wave) {
                 after = after.minus(move.gain());
             }
         }
-        return new Proposal(before, after, waves);
+        return new RebalanceProposal(before, after, waves);
     }
 }

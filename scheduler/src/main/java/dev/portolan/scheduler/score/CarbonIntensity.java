@@ -53,7 +53,7 @@ final class CarbonIntensity {
             us-west2=169.3 us-west3=555.2 us-west4=357.3
             """;
 
-    private static final Map<String, Double> BY_REGION = read();
+    private static final Map<String, Double> BY_REGION = parseTable();
 
     private CarbonIntensity() {}
 
@@ -68,17 +68,17 @@ final class CarbonIntensity {
     /**
  * Parses {@code provider:} headings, each followed by {@code region=value} entries.
  */
-    private static Map<String, Double> read() {
+    private static Map<String, Double> parseTable() {
         Map<String, Double> byRegion = new HashMap<>();
         String provider = "";
-        for (String word : TABLE.split("\\s+")) {
-            if (word.endsWith(":")) {
-                provider = word.substring(0, word.length() - 1);
+        for (String token : TABLE.split("\\s+")) {
+            if (token.endsWith(":")) {
+                provider = token.substring(0, token.length() - 1);
             } else {
-                int equals = word.indexOf('=');
+                int equals = token.indexOf('=');
                 byRegion.put(
-                        key(provider, word.substring(0, equals)),
-                        Double.parseDouble(word.substring(equals + 1)));
+                        key(provider, token.substring(0, equals)),
+                        Double.parseDouble(token.substring(equals + 1)));
             }
         }
         return byRegion;

@@ -28,57 +28,57 @@ final class DivisionConformanceTest {
             Set.of("webster", "staticWeight", "dynamicWeight");
 
     @TestFactory
-    Stream<DynamicTest> dividesAsTheCasesSay() throws IOException {
+    Stream<DynamicTest> matchesUpstreamCases() throws IOException {
         Path file = caseFile();
         Assumptions.assumeTrue(file != null, "shared/spec/cases/division-cases.json is missing");
         List<JsonNode> cases = new ArrayList<>();
         Json.mapper().readTree(file.toFile()).path("cases").forEach(cases::add);
         return cases.stream()
-                .filter(c -> STRATEGIES.contains(c.path("strategy").asText()))
-                .filter(c -> !c.path("expectError").asBoolean() && !c.has("overflow"))
-                .map(c -> DynamicTest.dynamicTest(c.path("id").asText(), () -> check(c)));
+                .filter(testCase -> STRATEGIES.contains(testCase.path("strategy").asText()))
+                .filter(testCase -> !testCase.path("expectError").asBoolean() && !testCase.has("overflow"))
+                .map(testCase -> DynamicTest.dynamicTest(testCase.path("id").asText(), () -> check(testCase)));
     }
 
-    private static void check(JsonNode c) {
+    private static void check(JsonNode testCase) {
         List<JsonNode> clusters = new ArrayList<>();
-        c.path("clusters").forEach(clusters::add);
-        int[] actual = divide(c, clusters);
+        testCase.path("clusters").forEach(clusters::add);
+        int[] actual = divide(testCase, clusters);
         for (int i = 0; i < clusters.size(); i++) {
             String name = clusters.get(i).path("name").asText();
-            assertThat(actual[i]).as(name).isEqualTo(c.path("expected").path(name).asInt());
+            assertThat(actual[i]).as(name).isEqualTo(testCase.path("expected").path(name).asInt());
         }
     }
 
-    private static int[] divide(JsonNode c, List<JsonNode> clusters) {
-        int replicas = c.path("replicas").asInt();
-        JsonNode previous = c.path("previous");
-        int[] held =
+    private static int[] divide(JsonNode testCase, List<JsonNode> clusters) {
+        int replicas = testCase.path("replicas").asInt();
+        JsonNode previous = testCase.path("previous");
+        int[] current =
                 clusters.stream()
                         .mapToInt(cluster -> previous.path(cluster.path("name").asText()).asInt())
                         .toArray();
-        if (c.path("strategy").asText().equals("webster")) {
+        if (testCase.path("strategy").asText().equals("webster")) {
             int[] weights =
                     clusters.stream().mapToInt(cluster -> cluster.path("weight").asInt()).toArray();
             int[] caps = clusters.stream().mapToInt(cluster -> Integer.MAX_VALUE).toArray();
-            return Webster.share(replicas, weights, caps, held, new int[held.length]);
+            return WebsterApportionment.apportion(replicas, weights, caps, current, new int[current.length]);
         }
-        List<Slot> slots = new ArrayList<>();
-        for (int i = 0; i < held.length; i++) {
+        List<DivisionSlot> slots = new ArrayList<>();
+        for (int i = 0; i < current.length; i++) {
             int cap = clusters.get(i).path("allocatableReplicas").asInt(Integer.MAX_VALUE);
-            slots.add(new Slot(cap, held[i], weight(c, clusters.get(i).path("name").asText())));
+            slots.add(new DivisionSlot(cap, current[i], weight(testCase, clusters.get(i).path("name").asText())));
         }
-        return (c.path("strategy").asText().equals("staticWeight")
-                        ? new ByWeight()
-                        : new ByCapacity())
+        return (testCase.path("strategy").asText().equals("staticWeight")
+                        ? new WeightedDivision()
+                        : new CapacityDivision())
                 .divide(replicas, slots);
     }
 
-    private static int weight(JsonNode c, String cluster) {
-        if (c.path("staticWeightList").isEmpty()) {
+    private static int weight(JsonNode testCase, String cluster) {
+        if (testCase.path("staticWeightList").isEmpty()) {
             return 1;
         }
         int weight = 0;
-        for (JsonNode entry : c.path("staticWeightList")) {
+        for (JsonNode entry : testCase.path("staticWeightList")) {
             for (JsonNode name : entry.path("clusterNames")) {
                 weight =
                         name.asText().equals(cluster)
@@ -90,10 +90,10 @@ final class DivisionConformanceTest {
     }
 
     private static @org.jspecify.annotations.Nullable Path caseFile() {
-        for (Path folder = Path.of("").toAbsolutePath();
-                folder != null;
-                folder = folder.getParent()) {
-            Path file = folder.resolve("shared/spec/cases/division-cases.json");
+        for (Path directory = Path.of("").toAbsolutePath();
+                directory != null;
+                directory = directory.getParent()) {
+            Path file = directory.resolve("shared/spec/cases/division-cases.json");
             if (Files.exists(file)) {
                 return file;
             }

@@ -1,6 +1,6 @@
 package dev.portolan.scheduler.rebalance;
 
-import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -15,10 +15,10 @@ import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.rebalance.Budget;
-import dev.portolan.model.rebalance.Move;
-import dev.portolan.model.rebalance.Proposal;
-import dev.portolan.scheduler.Profile;
+import dev.portolan.model.rebalance.RebalanceBudget;
+import dev.portolan.model.rebalance.ReplicaMove;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.scheduler.SchedulerProfile;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,15 +34,15 @@ class RebalancerTest {
     private static final long STEPS = 20_000;
 
     @Test
-    void movesWhatIsFarFromItsClientsAndSaysWhatItGainsAndCosts() {
-        Proposal proposal =
+    void movesAWorkloadTowardsItsClientsAndReportsGainAndCost() {
+        RebalanceProposal proposal =
                 propose(
-                        far(200),
-                        Budget.UNLIMITED,
-                        aDeployment("web").withReplicas(3).placedOn("b", 3).under(clientsAtA()));
+                        twoClustersApart(200),
+                        RebalanceBudget.UNLIMITED,
+                        aDeployment("web").withReplicas(3).placedOn("b", 3).requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).hasSize(1);
-        Move move = proposal.moves().getFirst();
+        ReplicaMove move = proposal.moves().getFirst();
         assertThat(move.from()).contains(new ClusterName("b"));
         assertThat(move.to()).isEqualTo(new ClusterName("a"));
         assertThat(move.replicas()).isEqualTo(3);
@@ -53,12 +53,12 @@ class RebalancerTest {
     }
 
     @Test
-    void whatWouldGainLessThanAMoveCostsStays() {
-        Proposal proposal =
+    void proposesNoMoveThatCostsMoreThanItGains() {
+        RebalanceProposal proposal =
                 propose(
-                        far(10),
-                        Budget.UNLIMITED,
-                        aDeployment("web").withReplicas(3).placedOn("b", 3).under(clientsAtA()));
+                        twoClustersApart(10),
+                        RebalanceBudget.UNLIMITED,
+                        aDeployment("web").withReplicas(3).placedOn("b", 3).requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).isEmpty();
         assertThat(proposal.after()).isEqualTo(proposal.before());
@@ -66,25 +66,25 @@ class RebalancerTest {
 
     @Test
     void volumesStayWithTheirPrimary() {
-        Proposal proposal =
+        RebalanceProposal proposal =
                 propose(
-                        far(200),
-                        Budget.UNLIMITED,
-                        aDeployment("db").withPrimaryOn("b").placedOn("b", 1).under(clientsAtA()));
+                        twoClustersApart(200),
+                        RebalanceBudget.UNLIMITED,
+                        aDeployment("db").withPrimaryOn("b").placedOn("b", 1).requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).isEmpty();
     }
 
     @Test
-    void makesRoomForWhatHasNoPlace() {
+    void freesCapacityForAnUnplacedWorkload() {
         // 12 cores fit nowhere while each cluster has 8 of 16 taken.
-        Proposal proposal =
+        RebalanceProposal proposal =
                 propose(
-                        far(20),
-                        Budget.UNLIMITED,
-                        aDeployment("one").requesting("8", "1Gi").placedOn("a", 1).under(packed()),
-                        aDeployment("two").requesting("8", "1Gi").placedOn("b", 1).under(packed()),
-                        aDeployment("large").requesting("12", "1Gi").under(packed()));
+                        twoClustersApart(20),
+                        RebalanceBudget.UNLIMITED,
+                        aDeployment("one").requesting("8", "1Gi").placedOn("a", 1).requestWith(packed()),
+                        aDeployment("two").requesting("8", "1Gi").placedOn("b", 1).requestWith(packed()),
+                        aDeployment("large").requesting("12", "1Gi").requestWith(packed()));
 
         assertThat(proposal.before().unplaced()).isEqualTo(1);
         assertThat(proposal.after().unplaced()).isZero();
@@ -94,71 +94,71 @@ class RebalancerTest {
     }
 
     @Test
-    void aWaveDisturbsNoMoreThanItsBudget() {
-        Proposal proposal =
+    void wavesStayWithinTheBudget() {
+        RebalanceProposal proposal =
                 propose(
-                        far(200),
-                        new Budget(2, 3),
-                        aDeployment("web").withReplicas(9).placedOn("b", 9).under(clientsAtA()));
+                        twoClustersApart(200),
+                        new RebalanceBudget(2, 3),
+                        aDeployment("web").withReplicas(9).placedOn("b", 9).requestWith(clientsAtA()));
 
         assertThat(proposal.waves())
                 .allSatisfy(wave ->
-                        assertThat(wave.stream().mapToInt(Move::replicas).sum())
+                        assertThat(wave.stream().mapToInt(ReplicaMove::replicas).sum())
                                 .isLessThanOrEqualTo(2));
         assertThat(proposal.waves()).hasSizeLessThanOrEqualTo(3);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Budget(0, 1))
+                .isThrownBy(() -> new RebalanceBudget(0, 1))
                 .withMessage(
                         "a budget of 0 replicas in 1 waves allows no move; both must be 1 or more");
     }
 
     @Test
-    void proposalsHoldOverRandomFleets() {
+    void proposalsAreDeterministicNeverWorseAndWithinCapacity() {
         for (long seed = 1; seed <= 40; seed++) {
             Random random = new Random(seed * 7919);
             FleetFixture fleet = aFleet(aCluster("a"), aCluster("b"), aCluster("c"), aCluster("d"));
-            fleet.rtt("a", "b", 20).rtt("a", "c", 90).rtt("b", "c", 60).rtt("a", "d", 150);
+            fleet.withRtt("a", "b", 20).withRtt("a", "c", 90).withRtt("b", "c", 60).withRtt("a", "d", 150);
             List<PlacementRequest> requests = new ArrayList<>();
             for (int w = 0; w < 8; w++) {
-                String home = "" + (char) ('a' + random.nextInt(4));
+                String currentCluster = "" + (char) ('a' + random.nextInt(4));
                 WorkloadFixture workload =
                         aDeployment("w" + w)
                                 .withReplicas(2)
                                 .requesting((1 + random.nextInt(8)) * 250 + "m", "1Gi")
-                                .placedOn(home, 2);
+                                .placedOn(currentCluster, 2);
                 requests.add(
-                        workload.under(
+                        workload.requestWith(
                                 (w % 2 == 0
                                                 ? packed()
                                                 : aPolicy("even")
                                                         .dividing(Division.Even)
-                                                        .atLeast(2)
-                                                        .atMost(2))
+                                                        .withMinClusters(2)
+                                                        .withMaxClusters(2))
                                         .withClientsAt("" + (char) ('a' + random.nextInt(4)), 1)));
             }
             PlacementRequest[] all = requests.toArray(PlacementRequest[]::new);
 
-            Proposal proposal = propose(fleet, new Budget(4, 5), all);
+            RebalanceProposal proposal = propose(fleet, new RebalanceBudget(4, 5), all);
 
             assertThat(proposal)
                     .as("seed " + seed)
-                    .isEqualTo(propose(fleet, new Budget(4, 5), all));
+                    .isEqualTo(propose(fleet, new RebalanceBudget(4, 5), all));
             assertThat(proposal.before().isBetterThan(proposal.after()))
                     .as("seed " + seed)
                     .isFalse();
-            checkRoom(seed, requests, proposal);
+            assertWithinCapacity(seed, requests, proposal);
         }
     }
 
     /**
  * During a wave, a moving replica occupies both its source and its target.
  */
-    private static void checkRoom(long seed, List<PlacementRequest> requests, Proposal proposal) {
+    private static void assertWithinCapacity(long seed, List<PlacementRequest> requests, RebalanceProposal proposal) {
         Map<String, ResourceVector> used = new HashMap<>();
-        Map<String, ResourceVector> each = new HashMap<>();
+        Map<String, ResourceVector> podRequests = new HashMap<>();
         for (PlacementRequest request : requests) {
             ResourceVector pod = request.workload().request();
-            each.put(request.workload().ref().name(), pod);
+            podRequests.put(request.workload().ref().name(), pod);
             request.current()
                     .orElseThrow()
                     .spec()
@@ -169,17 +169,17 @@ class RebalancerTest {
                                     pod.times(share.replicas()),
                                     ResourceVector::plus));
         }
-        for (List<Move> wave : proposal.waves()) {
-            for (Move move : wave) {
-                ResourceVector moved = each.get(move.workload().name()).times(move.replicas());
+        for (List<ReplicaMove> wave : proposal.waves()) {
+            for (ReplicaMove move : wave) {
+                ResourceVector moved = podRequests.get(move.workload().name()).times(move.replicas());
                 used.merge(move.to().value(), moved, ResourceVector::plus);
             }
             used.forEach((cluster, sum) ->
                     assertThat(sum.cpu().value())
                             .as("seed %d, cluster %s", seed, cluster)
                             .isLessThanOrEqualTo(16_000));
-            for (Move move : wave) {
-                ResourceVector moved = each.get(move.workload().name()).times(move.replicas());
+            for (ReplicaMove move : wave) {
+                ResourceVector moved = podRequests.get(move.workload().name()).times(move.replicas());
                 move.from()
                         .ifPresent(from ->
                                 used.computeIfPresent(
@@ -188,8 +188,8 @@ class RebalancerTest {
         }
     }
 
-    private static FleetFixture far(double millis) {
-        return aFleet(aCluster("a"), aCluster("b")).rtt("a", "b", millis);
+    private static FleetFixture twoClustersApart(double millis) {
+        return aFleet(aCluster("a"), aCluster("b")).withRtt("a", "b", millis);
     }
 
     private static PolicyFixture packed() {
@@ -200,9 +200,9 @@ class RebalancerTest {
         return packed().withClientsAt("a", 1);
     }
 
-    private static Proposal propose(
-            FleetFixture fleet, Budget budget, PlacementRequest... requests) {
-        return new Rebalancer(Profile.standard(), 1, STEPS)
+    private static RebalanceProposal propose(
+            FleetFixture fleet, RebalanceBudget budget, PlacementRequest... requests) {
+        return new Rebalancer(SchedulerProfile.standard(), 1, STEPS)
                 .propose(fleet.build(), List.of(requests), budget, NOW);
     }
 }

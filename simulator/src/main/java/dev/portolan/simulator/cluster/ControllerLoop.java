@@ -24,45 +24,45 @@ public final class ControllerLoop {
  */
     private static final int MAX_ROUNDS = 64;
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(ControllerLoop.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerLoop.class);
 
     private final String member;
     private final ResourceStore store;
-    private final List<Controller> controllers;
-    private final VolumeFolders folders;
-    private Optional<Revision> settled = Optional.empty();
-    private Optional<Instant> wakeAt = Optional.empty();
-    private boolean retry;
+    private final List<SimulatedController> controllers;
+    private final VolumeDirectories directories;
+    private Optional<Revision> convergedRevision = Optional.empty();
+    private Optional<Instant> requeueAt = Optional.empty();
+    private boolean retryNeeded;
 
     /**
  * @param paths the location of the volumes
- * @param outsidePrefix the first three octets of load balancer addresses
+ * @param loadBalancerPrefix the first three octets of load balancer addresses
  */
     public ControllerLoop(
-            MemberPlan plan,
+            SimulatedMemberSpec spec,
             ResourceStore store,
             VolumePaths paths,
-            String outsidePrefix,
+            String loadBalancerPrefix,
             PodTimings timings) {
-        this.member = plan.name().value();
+        this.member = spec.name().value();
         this.store = store;
-        this.folders = new VolumeFolders(paths);
+        this.directories = new VolumeDirectories(paths);
         this.controllers =
                 List.of(
-                        new NamespaceController(),
-                        new GarbageCollector(),
+                        new SimulatedNamespaceController(),
+                        new SimulatedGarbageCollector(),
                         new DeploymentController(),
                         new ReplicaSetController(),
                         new StatefulSetController(),
                         new DaemonSetController(),
                         new JobController(),
-                        new VolumeController(plan.storageClasses(), paths),
-                        new SnapshotController(),
+                        new VolumeController(spec.storageClasses(), paths),
+                        new VolumeSnapshotController(),
                         new PodScheduler(),
-                        new Kubelet(timings),
-                        new ServiceController(plan.serviceNetwork(), outsidePrefix),
+                        new SimulatedKubelet(timings),
+                        new ServiceController(spec.serviceCidrPrefix(), loadBalancerPrefix),
                         new EndpointSliceController());
     }
 
@@ -71,81 +71,81 @@ public final class ControllerLoop {
  * @return the time of the next scheduled work, if any
  */
     public Optional<Instant> step(Instant now) {
-        boolean due = wakeAt.isPresent() && !now.isBefore(wakeAt.get());
-        if (!due && settled.equals(Optional.of(store.revision()))) {
-            return wakeAt;
+        boolean due = requeueAt.isPresent() && !now.isBefore(requeueAt.get());
+        if (!due && convergedRevision.equals(Optional.of(store.revision()))) {
+            return requeueAt;
         }
-        settled = Optional.empty();
-        for (int round = 0; round < MAX_ROUNDS && settled.isEmpty(); round++) {
-            round(now);
+        convergedRevision = Optional.empty();
+        for (int round = 0; round < MAX_ROUNDS && convergedRevision.isEmpty(); round++) {
+            runRound(now);
         }
-        return settled.isPresent() ? wakeAt : Optional.of(now);
+        return convergedRevision.isPresent() ? requeueAt : Optional.of(now);
     }
 
     /**
  * Marks all running pods as restarting, as after a power loss.
  */
     public void afterPowerLoss(Instant now) {
-        Kubelet.afterPowerLoss(ClusterSnapshot.of(store), now).forEach(this::write);
+        SimulatedKubelet.afterPowerLoss(ControllerSnapshot.of(store), now).forEach(this::write);
     }
 
     /**
  * Runs each controller once. Each sees the writes of the previous ones.
  */
-    private void round(Instant now) {
+    private void runRound(Instant now) {
         Revision before = store.revision();
         boolean changed = false;
-        retry = false;
-        wakeAt = Optional.empty();
-        ClusterSnapshot snapshot = ClusterSnapshot.of(store);
-        for (Controller controller : controllers) {
+        retryNeeded = false;
+        requeueAt = Optional.empty();
+        ControllerSnapshot snapshot = ControllerSnapshot.of(store);
+        for (SimulatedController controller : controllers) {
             if (!store.revision().equals(snapshot.revision())) {
-                snapshot = ClusterSnapshot.of(store);
+                snapshot = ControllerSnapshot.of(store);
             }
-            Step step = controller.step(snapshot, now);
-            changed |= carryOut(controller, step);
-            if (wakeAt.isEmpty() || step.wakeAt().map(wakeAt.get()::isAfter).orElse(false)) {
-                wakeAt = step.wakeAt().or(() -> wakeAt);
+            ControllerResult result = controller.reconcileAll(snapshot, now);
+            changed |= execute(controller, result);
+            if (requeueAt.isEmpty() || result.requeueAt().map(requeueAt.get()::isAfter).orElse(false)) {
+                requeueAt = result.requeueAt().or(() -> requeueAt);
             }
         }
-        if (retry) {
-            wakeAt = Optional.of(now.plus(RETRY));
+        if (retryNeeded) {
+            requeueAt = Optional.of(now.plus(RETRY_DELAY));
         }
         if (!changed && store.revision().equals(before)) {
-            settled = Optional.of(before);
+            convergedRevision = Optional.of(before);
         }
     }
 
-    private boolean carryOut(Controller controller, Step step) {
+    private boolean execute(SimulatedController controller, ControllerResult result) {
         boolean changed = false;
-        for (Effect effect : step.effects()) {
+        for (ControllerEffect effect : result.effects()) {
             try {
-                changed |= carryOut(effect);
+                changed |= execute(effect);
             } catch (IOException e) {
-                log.error(
+                LOG.error(
                         "event=effect_failed member={} controller={} effect={}",
                         member,
                         controller.getClass().getSimpleName(),
                         effect,
                         e);
                 // Later effects depend on this one, so skip them and retry all.
-                retry = true;
+                retryNeeded = true;
                 return changed;
             }
         }
         return changed;
     }
 
-    private boolean carryOut(Effect effect) throws IOException {
+    private boolean execute(ControllerEffect effect) throws IOException {
         switch (effect) {
-            case Effect.Put put -> {
+            case ControllerEffect.StoreWrite put -> {
                 return write(put.write());
             }
-            case Effect.MakeFolder make -> folders.make(make);
-            case Effect.DropFolder drop -> folders.drop(drop);
-            case Effect.CutSnapshot cut -> folders.cut(cut);
-            case Effect.RestoreSnapshot restore -> folders.restore(restore);
-            case Effect.DropSnapshot drop -> folders.drop(drop);
+            case ControllerEffect.CreateVolume create -> directories.create(create);
+            case ControllerEffect.DeleteVolume delete -> directories.remove(delete);
+            case ControllerEffect.TakeSnapshot take -> directories.takeSnapshot(take);
+            case ControllerEffect.RestoreSnapshot restore -> directories.restore(restore);
+            case ControllerEffect.DeleteSnapshot delete -> directories.remove(delete);
         }
         return false;
     }
@@ -158,7 +158,7 @@ public final class ControllerLoop {
             return store.write(write) instanceof WriteOutcome.Written;
         } catch (StoreException e) {
             if (e.reason() != StoreException.Reason.CLOSED) {
-                log.error("event=write_failed member={} key={}", member, write.key(), e);
+                LOG.error("event=write_failed member={} key={}", member, write.key(), e);
             }
             return false;
         }

@@ -14,49 +14,49 @@ import java.util.stream.Collectors;
 /**
  * The simulated DaemonSet controller: runs one pod on every node that matches the template's node selector and affinity.
  */
-final class DaemonSetController implements Controller {
+final class DaemonSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        for (StoredObject set : snapshot.all(ResourceType.DAEMON_SETS)) {
-            if (!Drafts.isDeleted(set)) {
-                reconcile(set, snapshot, now, step);
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        for (StoredObject daemonSet : snapshot.list(ResourceType.DAEMON_SETS)) {
+            if (!ControllerWrites.isTerminating(daemonSet)) {
+                reconcile(daemonSet, snapshot, now, result);
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static void reconcile(
-            StoredObject set, ClusterSnapshot snapshot, Instant now, Step.Builder step) {
-        String hash = Drafts.hash(set.content().at("spec", "template"));
+            StoredObject daemonSet, ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+        String hash = ControllerWrites.templateHash(daemonSet.content().at("spec", "template"));
         List<String> nodes =
-                snapshot.all(ResourceType.NODES).stream()
+                snapshot.list(ResourceType.NODES).stream()
                         .filter(node ->
-                                PodScheduler.allows(
-                                        set.content().at("spec", "template", "spec"),
+                                PodScheduler.matchesNode(
+                                        daemonSet.content().at("spec", "template", "spec"),
                                         node.content().labels()))
                         .map(node -> node.key().name())
                         .toList();
-        List<StoredObject> pods = snapshot.controlledBy(set, ResourceType.PODS);
+        List<StoredObject> pods = snapshot.controlledBy(daemonSet, ResourceType.PODS);
         Map<String, StoredObject> byNode =
                 pods.stream()
-                        .collect(Collectors.toMap(Pods::node, Function.identity(), (a, b) -> a));
+                        .collect(Collectors.toMap(PodFields::nodeName, Function.identity(), (a, b) -> a));
         for (String node : nodes) {
             if (!byNode.containsKey(node)) {
                 String name =
-                        set.key().name() + "-" + Drafts.suffix(set.content().uid() + node + now);
-                ObjectNode pod = Drafts.pod(set, name, now);
+                        daemonSet.key().name() + "-" + ControllerWrites.nameSuffix(daemonSet.content().uid() + node + now);
+                ObjectNode pod = ControllerWrites.podFromTemplate(daemonSet, name, now);
                 pod.withObject("/spec").put("nodeName", node);
                 pod.withObject("/metadata").withObject("/labels").put(HASH_LABEL, hash);
-                step.write(Drafts.create(ResourceType.PODS, pod));
+                result.write(ControllerWrites.create(ResourceType.PODS, pod));
             }
         }
-        boolean allReady = pods.stream().allMatch(Pods::isReadyAndActive);
+        boolean allReady = pods.stream().allMatch(PodFields::isReadyAndActive);
         pods.stream()
-                .filter(pod -> !nodes.contains(Pods.node(pod)))
-                .forEach(pod -> step.write(Drafts.delete(pod, now)));
+                .filter(pod -> !nodes.contains(PodFields.nodeName(pod)))
+                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
         List<StoredObject> updated =
                 pods.stream()
                         .filter(pod -> hash.equals(pod.content().labels().get(HASH_LABEL)))
@@ -65,15 +65,15 @@ final class DaemonSetController implements Controller {
             pods.stream()
                     .filter(pod -> !updated.contains(pod))
                     .findFirst()
-                    .ifPresent(pod -> step.write(Drafts.delete(pod, now)));
+                    .ifPresent(pod -> result.write(ControllerWrites.delete(pod, now)));
         }
-        int ready = (int) pods.stream().filter(Pods::isReadyAndActive).count();
-        step.write(
-                Drafts.change(
-                        set,
+        int ready = (int) pods.stream().filter(PodFields::isReadyAndActive).count();
+        result.write(
+                ControllerWrites.update(
+                        daemonSet,
                         root ->
                                 root.withObject("/status")
-                                        .put("observedGeneration", Replicas.generation(set))
+                                        .put("observedGeneration", WorkloadCounts.generation(daemonSet))
                                         .put("desiredNumberScheduled", nodes.size())
                                         .put("currentNumberScheduled", pods.size())
                                         .put("updatedNumberScheduled", updated.size())

@@ -17,66 +17,66 @@ import java.util.Optional;
 /**
  * The simulated Deployment controller: keeps one ReplicaSet per pod template. A rolling update scales the newest up within {@code maxSurge} and the others down within {@code maxUnavailable}. {@code Recreate} scales the others down first.
  */
-final class DeploymentController implements Controller {
+final class DeploymentController implements SimulatedController {
     private static final String HASH_LABEL = "pod-template-hash";
-    private static final String REVISION = "deployment.kubernetes.io/revision";
-    private static final int HISTORY_LIMIT = 10;
+    private static final String REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
+    private static final int DEFAULT_HISTORY_LIMIT = 10;
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        for (StoredObject deployment : snapshot.all(ResourceType.DEPLOYMENTS)) {
-            if (!Drafts.isDeleted(deployment)) {
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        for (StoredObject deployment : snapshot.list(ResourceType.DEPLOYMENTS)) {
+            if (!ControllerWrites.isTerminating(deployment)) {
                 reconcile(
                         deployment,
                         snapshot.controlledBy(deployment, ResourceType.REPLICA_SETS),
                         now,
-                        step);
+                        result);
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static void reconcile(
-            StoredObject deployment, List<StoredObject> sets, Instant now, Step.Builder step) {
-        String hash = Drafts.hash(deployment.content().at("spec", "template"));
-        List<StoredObject> old = sets.stream().filter(set -> !hash.equals(label(set))).toList();
+            StoredObject deployment, List<StoredObject> replicaSets, Instant now, ControllerResult.Builder result) {
+        String hash = ControllerWrites.templateHash(deployment.content().at("spec", "template"));
+        List<StoredObject> old = replicaSets.stream().filter(replicaSet -> !hash.equals(templateHash(replicaSet))).toList();
         Optional<StoredObject> newest =
-                sets.stream().filter(set -> hash.equals(label(set))).findFirst();
+                replicaSets.stream().filter(replicaSet -> hash.equals(templateHash(replicaSet))).findFirst();
         boolean paused = deployment.content().at("spec", "paused").asBoolean();
         if (newest.isEmpty() && !paused) {
-            int first = recreates(deployment) && replicas(old) > 0 ? 0 : firstSize(deployment, old);
-            step.write(newSet(deployment, hash, first, sets, now));
+            int initialSize = usesRecreateStrategy(deployment) && totalReplicas(old) > 0 ? 0 : initialReplicas(deployment, old);
+            result.write(createReplicaSet(deployment, hash, initialSize, replicaSets, now));
         } else if (newest.isPresent()) {
-            Rollout rollout = Rollout.of(deployment, newest.get(), old);
-            step.write(scale(newest.get(), rollout.newest()));
-            rollout.old().forEach((set, size) -> step.write(scale(set, size)));
+            RolloutSizes rollout = RolloutSizes.of(deployment, newest.get(), old);
+            result.write(scale(newest.get(), rollout.newest()));
+            rollout.old().forEach((replicaSet, size) -> result.write(scale(replicaSet, size)));
         }
-        forget(deployment, old, step);
-        step.write(status(deployment, newest, sets, now));
+        pruneHistory(deployment, old, result);
+        result.write(updateStatus(deployment, newest, replicaSets, now));
     }
 
-    private static int firstSize(StoredObject deployment, List<StoredObject> old) {
-        int desired = Replicas.desired(deployment);
-        return Math.clamp(desired + surge(deployment) - (long) replicas(old), 0, desired);
+    private static int initialReplicas(StoredObject deployment, List<StoredObject> old) {
+        int desired = WorkloadCounts.desiredReplicas(deployment);
+        return Math.clamp(desired + maxSurge(deployment) - (long) totalReplicas(old), 0, desired);
     }
 
-    private static Write newSet(
-            StoredObject deployment, String hash, int size, List<StoredObject> sets, Instant now) {
-        ObjectNode set =
-                Drafts.object(
+    private static Write createReplicaSet(
+            StoredObject deployment, String hash, int size, List<StoredObject> replicaSets, Instant now) {
+        ObjectNode replicaSet =
+                ControllerWrites.newObject(
                         "apps/v1",
                         "ReplicaSet",
                         deployment.key().namespace(),
                         deployment.key().name() + "-" + hash,
                         now);
-        Drafts.own(set, deployment);
+        ControllerWrites.setController(replicaSet, deployment);
         JsonNode template = deployment.content().at("spec", "template");
-        ObjectNode metadata = set.withObject("/metadata");
+        ObjectNode metadata = replicaSet.withObject("/metadata");
         metadata.set("labels", template.path("metadata").path("labels").deepCopy());
         metadata.withObject("/labels").put(HASH_LABEL, hash);
-        metadata.putObject("annotations").put(REVISION, Integer.toString(revision(sets) + 1));
-        ObjectNode spec = set.putObject("spec").put("replicas", size);
+        metadata.putObject("annotations").put(REVISION_ANNOTATION, Integer.toString(maxRevision(replicaSets) + 1));
+        ObjectNode spec = replicaSet.putObject("spec").put("replicas", size);
         spec.set("selector", deployment.content().at("spec", "selector").deepCopy());
         spec.withObject("/selector").withObject("/matchLabels").put(HASH_LABEL, hash);
         spec.set("template", template.deepCopy());
@@ -84,58 +84,58 @@ final class DeploymentController implements Controller {
                 .withObject("/metadata")
                 .withObject("/labels")
                 .put(HASH_LABEL, hash);
-        return Drafts.create(ResourceType.REPLICA_SETS, set);
+        return ControllerWrites.create(ResourceType.REPLICA_SETS, replicaSet);
     }
 
-    private static Optional<Write> scale(StoredObject set, int size) {
-        return Drafts.changeSpec(set, root -> root.withObject("/spec").put("replicas", size));
+    private static Optional<Write> scale(StoredObject replicaSet, int size) {
+        return ControllerWrites.updateSpec(replicaSet, root -> root.withObject("/spec").put("replicas", size));
     }
 
     /**
  * Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}.
  */
-    private static void forget(StoredObject deployment, List<StoredObject> old, Step.Builder step) {
-        int limit = deployment.content().at("spec", "revisionHistoryLimit").asInt(HISTORY_LIMIT);
+    private static void pruneHistory(StoredObject deployment, List<StoredObject> old, ControllerResult.Builder result) {
+        int limit = deployment.content().at("spec", "revisionHistoryLimit").asInt(DEFAULT_HISTORY_LIMIT);
         List<StoredObject> idle =
                 old.stream()
-                        .filter(set -> Replicas.desired(set) == 0)
-                        .filter(set -> Replicas.status(set, "replicas") == 0)
+                        .filter(replicaSet -> WorkloadCounts.desiredReplicas(replicaSet) == 0)
+                        .filter(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas") == 0)
                         .sorted(Comparator.comparing(StoredObject::created))
                         .toList();
         idle.stream()
                 .limit(Math.max(0, idle.size() - limit))
-                .forEach(set -> step.write(Write.delete(set.key(), set.revision())));
+                .forEach(replicaSet -> result.write(Write.delete(replicaSet.key(), replicaSet.revision())));
     }
 
-    private static Optional<Write> status(
+    private static Optional<Write> updateStatus(
             StoredObject deployment,
             Optional<StoredObject> newest,
-            List<StoredObject> sets,
+            List<StoredObject> replicaSets,
             Instant now) {
-        int desired = Replicas.desired(deployment);
-        int ready = sets.stream().mapToInt(set -> Replicas.status(set, "readyReplicas")).sum();
-        int replicas = sets.stream().mapToInt(set -> Replicas.status(set, "replicas")).sum();
-        int updated = newest.map(set -> Replicas.status(set, "replicas")).orElse(0);
-        boolean available = ready >= desired - unavailable(deployment);
+        int desired = WorkloadCounts.desiredReplicas(deployment);
+        int ready = replicaSets.stream().mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "readyReplicas")).sum();
+        int replicas = replicaSets.stream().mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas")).sum();
+        int updated = newest.map(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas")).orElse(0);
+        boolean available = ready >= desired - maxUnavailable(deployment);
         boolean complete = updated == desired && replicas == desired && ready == desired;
-        return Drafts.change(
+        return ControllerWrites.update(
                 deployment,
                 root -> {
                     ObjectNode status = root.withObject("/status");
-                    status.put("observedGeneration", Replicas.generation(deployment))
+                    status.put("observedGeneration", WorkloadCounts.generation(deployment))
                             .put("replicas", replicas)
                             .put("updatedReplicas", updated)
                             .put("readyReplicas", ready)
                             .put("availableReplicas", ready)
                             .put("unavailableReplicas", Math.max(0, desired - ready));
-                    Pods.setCondition(
+                    PodFields.setCondition(
                             status,
                             "Available",
                             available,
                             available ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
                             ready + " of " + desired + " replicas are available.",
                             now);
-                    Pods.setCondition(
+                    PodFields.setCondition(
                             status,
                             "Progressing",
                             true,
@@ -145,38 +145,38 @@ final class DeploymentController implements Controller {
                 });
     }
 
-    private static boolean recreates(StoredObject deployment) {
+    private static boolean usesRecreateStrategy(StoredObject deployment) {
         return deployment.content().text("spec", "strategy", "type").equals("Recreate");
     }
 
-    private static int surge(StoredObject deployment) {
-        return Replicas.bound(
+    private static int maxSurge(StoredObject deployment) {
+        return WorkloadCounts.resolveIntOrPercent(
                 deployment.content().at("spec", "strategy", "rollingUpdate", "maxSurge"),
-                Replicas.desired(deployment),
+                WorkloadCounts.desiredReplicas(deployment),
                 true);
     }
 
-    private static int unavailable(StoredObject deployment) {
-        return Replicas.bound(
+    private static int maxUnavailable(StoredObject deployment) {
+        return WorkloadCounts.resolveIntOrPercent(
                 deployment.content().at("spec", "strategy", "rollingUpdate", "maxUnavailable"),
-                Replicas.desired(deployment),
+                WorkloadCounts.desiredReplicas(deployment),
                 false);
     }
 
-    private static String label(StoredObject set) {
-        return set.content().labels().getOrDefault(HASH_LABEL, "");
+    private static String templateHash(StoredObject replicaSet) {
+        return replicaSet.content().labels().getOrDefault(HASH_LABEL, "");
     }
 
-    private static int replicas(List<StoredObject> sets) {
-        return sets.stream()
-                .mapToInt(set -> Math.max(Replicas.desired(set), Replicas.status(set, "replicas")))
+    private static int totalReplicas(List<StoredObject> replicaSets) {
+        return replicaSets.stream()
+                .mapToInt(replicaSet -> Math.max(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.statusCount(replicaSet, "replicas")))
                 .sum();
     }
 
-    private static int revision(List<StoredObject> sets) {
-        return sets.stream()
-                .mapToInt(set ->
-                        Integer.parseInt(set.content().annotations().getOrDefault(REVISION, "0")))
+    private static int maxRevision(List<StoredObject> replicaSets) {
+        return replicaSets.stream()
+                .mapToInt(replicaSet ->
+                        Integer.parseInt(replicaSet.content().annotations().getOrDefault(REVISION_ANNOTATION, "0")))
                 .max()
                 .orElse(0);
     }
@@ -184,39 +184,39 @@ final class DeploymentController implements Controller {
     /**
  * The next replica counts of a Deployment's ReplicaSets.
  */
-    private record Rollout(int newest, Map<StoredObject, Integer> old) {
-        static Rollout of(StoredObject deployment, StoredObject newest, List<StoredObject> old) {
-            int desired = Replicas.desired(deployment);
-            int size = Replicas.desired(newest);
-            int grown;
+    private record RolloutSizes(int newest, Map<StoredObject, Integer> old) {
+        static RolloutSizes of(StoredObject deployment, StoredObject newest, List<StoredObject> old) {
+            int desired = WorkloadCounts.desiredReplicas(deployment);
+            int size = WorkloadCounts.desiredReplicas(newest);
+            int newSize;
             if (size >= desired) {
-                grown = desired;
-            } else if (recreates(deployment)) {
-                grown = replicas(old) > 0 ? size : desired;
+                newSize = desired;
+            } else if (usesRecreateStrategy(deployment)) {
+                newSize = totalReplicas(old) > 0 ? size : desired;
             } else {
-                long room = desired + (long) surge(deployment) - size - replicas(old);
-                grown = Math.clamp(size + room, size, desired);
+                long surgeBudget = desired + (long) maxSurge(deployment) - size - totalReplicas(old);
+                newSize = Math.clamp(size + surgeBudget, size, desired);
             }
-            return new Rollout(grown, shrunk(deployment, newest, old));
+            return new RolloutSizes(newSize, scaleDownOld(deployment, newest, old));
         }
 
-        private static Map<StoredObject, Integer> shrunk(
+        private static Map<StoredObject, Integer> scaleDownOld(
                 StoredObject deployment, StoredObject newest, List<StoredObject> old) {
-            int ready = staying(newest);
-            for (StoredObject set : old) {
-                ready += staying(set);
+            int ready = retainedReadyReplicas(newest);
+            for (StoredObject replicaSet : old) {
+                ready += retainedReadyReplicas(replicaSet);
             }
-            int spare =
-                    recreates(deployment)
+            int removableReady =
+                    usesRecreateStrategy(deployment)
                             ? Integer.MAX_VALUE
-                            : ready - (Replicas.desired(deployment) - unavailable(deployment));
+                            : ready - (WorkloadCounts.desiredReplicas(deployment) - maxUnavailable(deployment));
             Map<StoredObject, Integer> sizes = new LinkedHashMap<>();
-            for (StoredObject set : old) {
-                int size = Replicas.desired(set);
-                int unready = Math.max(0, size - staying(set));
-                int take = Math.min(size, unready + Math.max(0, spare));
-                spare -= Math.max(0, take - unready);
-                sizes.put(set, size - take);
+            for (StoredObject replicaSet : old) {
+                int size = WorkloadCounts.desiredReplicas(replicaSet);
+                int unready = Math.max(0, size - retainedReadyReplicas(replicaSet));
+                int removed = Math.min(size, unready + Math.max(0, removableReady));
+                removableReady -= Math.max(0, removed - unready);
+                sizes.put(replicaSet, size - removed);
             }
             return sizes;
         }
@@ -224,8 +224,8 @@ final class DeploymentController implements Controller {
         /**
  * Returns the number of ready pods, excluding those that a pending scale-down will remove.
  */
-        private static int staying(StoredObject set) {
-            return Math.min(Replicas.desired(set), Replicas.status(set, "readyReplicas"));
+        private static int retainedReadyReplicas(StoredObject replicaSet) {
+            return Math.min(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.statusCount(replicaSet, "readyReplicas"));
         }
     }
 }

@@ -20,56 +20,56 @@ import java.util.Optional;
 /**
  * The simulated EndpointSlice controller. For each Service with a selector, publishes the matching pods that have an IP, with their ready, serving and terminating conditions. Leaves slices of other managers unchanged.
  */
-final class EndpointSliceController implements Controller {
+final class EndpointSliceController implements SimulatedController {
     static final String SERVICE_LABEL = "kubernetes.io/service-name";
     private static final String MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
     private static final String MANAGED_BY = "endpointslice-controller.k8s.io";
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
-    private static final int SLICE_SIZE = 100;
+    private static final int MAX_ENDPOINTS_PER_SLICE = 100;
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        Map<String, String> zones = new HashMap<>();
-        snapshot.all(ResourceType.NODES)
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        Map<String, String> zoneByNode = new HashMap<>();
+        snapshot.list(ResourceType.NODES)
                 .forEach(node ->
-                        zones.put(
+                        zoneByNode.put(
                                 node.key().name(),
                                 node.content().labels().getOrDefault(ZONE_LABEL, "")));
-        for (StoredObject service : snapshot.all(ResourceType.SERVICES)) {
-            if (!Drafts.isDeleted(service) && !service.content().at("spec", "selector").isEmpty()) {
-                reconcile(service, snapshot, zones, now, step);
+        for (StoredObject service : snapshot.list(ResourceType.SERVICES)) {
+            if (!ControllerWrites.isTerminating(service) && !service.content().at("spec", "selector").isEmpty()) {
+                reconcile(service, snapshot, zoneByNode, now, result);
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static void reconcile(
             StoredObject service,
-            ClusterSnapshot snapshot,
-            Map<String, String> zones,
+            ControllerSnapshot snapshot,
+            Map<String, String> zoneByNode,
             Instant now,
-            Step.Builder step) {
+            ControllerResult.Builder result) {
         Namespace namespace = service.key().namespace();
         Map<String, String> selector = service.content().textMap("spec", "selector");
         List<StoredObject> pods =
-                snapshot.in(ResourceType.PODS, namespace).stream()
+                snapshot.listInNamespace(ResourceType.PODS, namespace).stream()
                         .filter(pod ->
                                 pod.content().labels().entrySet().containsAll(selector.entrySet()))
-                        .filter(pod -> !Pods.address(pod).isEmpty() && !Pods.isOver(pod))
+                        .filter(pod -> !PodFields.podIp(pod).isEmpty() && !PodFields.isTerminal(pod))
                         .toList();
-        int slices = Math.max(1, (pods.size() + SLICE_SIZE - 1) / SLICE_SIZE);
-        for (int i = 0; i < slices; i++) {
-            List<StoredObject> part =
-                    pods.subList(i * SLICE_SIZE, Math.min(pods.size(), (i + 1) * SLICE_SIZE));
+        int sliceCount = Math.max(1, (pods.size() + MAX_ENDPOINTS_PER_SLICE - 1) / MAX_ENDPOINTS_PER_SLICE);
+        for (int i = 0; i < sliceCount; i++) {
+            List<StoredObject> slicePods =
+                    pods.subList(i * MAX_ENDPOINTS_PER_SLICE, Math.min(pods.size(), (i + 1) * MAX_ENDPOINTS_PER_SLICE));
             String name =
-                    service.key().name() + "-" + Drafts.suffix(service.content().uid() + "/" + i);
+                    service.key().name() + "-" + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
             Optional<StoredObject> slice =
                     snapshot.get(ResourceType.ENDPOINT_SLICES, namespace, name);
             if (slice.isPresent()) {
-                step.write(Drafts.change(slice.get(), root -> fill(root, service, part, zones)));
+                result.write(ControllerWrites.update(slice.get(), root -> fill(root, service, slicePods, zoneByNode)));
             } else {
-                step.write(create(service, name, part, zones, now));
+                result.write(create(service, name, slicePods, zoneByNode, now));
             }
         }
         snapshot.controlledBy(service, ResourceType.ENDPOINT_SLICES).stream()
@@ -78,34 +78,34 @@ final class EndpointSliceController implements Controller {
                                 .labels()
                                 .getOrDefault(MANAGED_BY_LABEL, "")
                                 .equals(MANAGED_BY))
-                .skip(slices)
-                .forEach(slice -> step.write(Drafts.delete(slice, now)));
+                .skip(sliceCount)
+                .forEach(slice -> result.write(ControllerWrites.delete(slice, now)));
     }
 
     private static Write create(
             StoredObject service,
             String name,
             List<StoredObject> pods,
-            Map<String, String> zones,
+            Map<String, String> zoneByNode,
             Instant now) {
         ObjectNode slice =
-                Drafts.object(
+                ControllerWrites.newObject(
                         "discovery.k8s.io/v1",
                         "EndpointSlice",
                         service.key().namespace(),
                         name,
                         now);
-        Drafts.own(slice, service);
+        ControllerWrites.setController(slice, service);
         slice.put("addressType", "IPv4");
-        fill(slice, service, pods, zones);
-        return Drafts.create(ResourceType.ENDPOINT_SLICES, slice);
+        fill(slice, service, pods, zoneByNode);
+        return ControllerWrites.create(ResourceType.ENDPOINT_SLICES, slice);
     }
 
     private static void fill(
             ObjectNode slice,
             StoredObject service,
             List<StoredObject> pods,
-            Map<String, String> zones) {
+            Map<String, String> zoneByNode) {
         ObjectNode labels = slice.withObject("/metadata").putObject("labels");
         service.content().labels().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -114,32 +114,32 @@ final class EndpointSliceController implements Controller {
         if (service.content().text("spec", "clusterIP").equals("None")) {
             labels.put("service.kubernetes.io/headless", "");
         }
-        boolean evenUnready = service.content().at("spec", "publishNotReadyAddresses").asBoolean();
+        boolean publishNotReady = service.content().at("spec", "publishNotReadyAddresses").asBoolean();
         ArrayNode endpoints = slice.putArray("endpoints");
-        pods.forEach(pod -> endpoints.add(endpoint(service, pod, zones, evenUnready)));
+        pods.forEach(pod -> endpoints.add(endpoint(service, pod, zoneByNode, publishNotReady)));
         ArrayNode ports = slice.putArray("ports");
-        service.content().items("spec", "ports").forEach(port -> port(port, pods, ports));
+        service.content().items("spec", "ports").forEach(port -> addResolvedPort(port, pods, ports));
     }
 
     private static ObjectNode endpoint(
             StoredObject service,
             StoredObject pod,
-            Map<String, String> zones,
-            boolean evenUnready) {
+            Map<String, String> zoneByNode,
+            boolean publishNotReady) {
         Document content = pod.content();
-        boolean serving = Pods.isReady(pod);
-        boolean terminating = Drafts.isDeleted(pod);
+        boolean serving = PodFields.isReady(pod);
+        boolean terminating = ControllerWrites.isTerminating(pod);
         ObjectNode endpoint = Json.mapper().createObjectNode();
-        endpoint.putArray("addresses").add(Pods.address(pod));
+        endpoint.putArray("addresses").add(PodFields.podIp(pod));
         endpoint.putObject("conditions")
-                .put("ready", evenUnready || (serving && !terminating))
+                .put("ready", publishNotReady || (serving && !terminating))
                 .put("serving", serving)
                 .put("terminating", terminating);
         if (content.text("spec", "subdomain").equals(service.key().name())) {
             endpoint.put("hostname", content.text("spec", "hostname"));
         }
-        endpoint.put("nodeName", Pods.node(pod));
-        endpoint.put("zone", zones.getOrDefault(Pods.node(pod), ""));
+        endpoint.put("nodeName", PodFields.nodeName(pod));
+        endpoint.put("zone", zoneByNode.getOrDefault(PodFields.nodeName(pod), ""));
         endpoint.putObject("targetRef")
                 .put("kind", "Pod")
                 .put("namespace", pod.key().namespace().name())
@@ -151,7 +151,7 @@ final class EndpointSliceController implements Controller {
     /**
  * Adds a Service port with its target resolved. A named target is looked up in the first pod that declares it.
  */
-    private static void port(JsonNode port, List<StoredObject> pods, ArrayNode ports) {
+    private static void addResolvedPort(JsonNode port, List<StoredObject> pods, ArrayNode ports) {
         JsonNode target = port.path("targetPort");
         Optional<Integer> number =
                 target.isTextual()

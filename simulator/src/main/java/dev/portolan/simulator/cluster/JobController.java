@@ -11,59 +11,59 @@ import java.util.List;
 /**
  * The simulated Job controller: runs up to {@code parallelism} pods until {@code completions} have succeeded.
  */
-final class JobController implements Controller {
+final class JobController implements SimulatedController {
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        for (StoredObject job : snapshot.all(ResourceType.JOBS)) {
-            if (!Drafts.isDeleted(job) && !isFinished(job)) {
-                reconcile(job, snapshot.controlledBy(job, ResourceType.PODS), now, step);
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        for (StoredObject job : snapshot.list(ResourceType.JOBS)) {
+            if (!ControllerWrites.isTerminating(job) && !isFinished(job)) {
+                reconcile(job, snapshot.controlledBy(job, ResourceType.PODS), now, result);
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static boolean isFinished(StoredObject job) {
-        return Pods.condition(job.content(), "Complete").equals("True");
+        return PodFields.conditionStatus(job.content(), "Complete").equals("True");
     }
 
     private static void reconcile(
-            StoredObject job, List<StoredObject> pods, Instant now, Step.Builder step) {
+            StoredObject job, List<StoredObject> pods, Instant now, ControllerResult.Builder result) {
         int parallelism = job.content().at("spec", "parallelism").asInt(1);
         int completions = job.content().at("spec", "completions").asInt(parallelism);
         boolean suspended = job.content().at("spec", "suspend").asBoolean();
         int succeeded =
-                (int) pods.stream().filter(pod -> Pods.phase(pod).equals("Succeeded")).count();
-        List<StoredObject> active = pods.stream().filter(Pods::isActive).toList();
-        int wanted = suspended ? 0 : Math.min(parallelism, completions - succeeded);
-        for (int i = active.size(); i < wanted; i++) {
-            String name = job.key().name() + "-" + Drafts.suffix(job.content().uid() + now + i);
-            ObjectNode pod = Drafts.pod(job, name, now);
+                (int) pods.stream().filter(pod -> PodFields.phase(pod).equals("Succeeded")).count();
+        List<StoredObject> active = pods.stream().filter(PodFields::isActive).toList();
+        int desiredActive = suspended ? 0 : Math.min(parallelism, completions - succeeded);
+        for (int i = active.size(); i < desiredActive; i++) {
+            String name = job.key().name() + "-" + ControllerWrites.nameSuffix(job.content().uid() + now + i);
+            ObjectNode pod = ControllerWrites.podFromTemplate(job, name, now);
             pod.withObject("/metadata")
                     .withObject("/labels")
                     .put("batch.kubernetes.io/job-name", job.key().name())
                     .put("job-name", job.key().name());
-            step.write(Drafts.create(ResourceType.PODS, pod));
+            result.write(ControllerWrites.create(ResourceType.PODS, pod));
         }
         active.stream()
-                .limit(Math.max(0, active.size() - Math.max(0, wanted)))
-                .forEach(pod -> step.write(Drafts.delete(pod, now)));
+                .limit(Math.max(0, active.size() - Math.max(0, desiredActive)))
+                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
         boolean complete = succeeded >= completions;
-        step.write(
-                Drafts.change(
+        result.write(
+                ControllerWrites.update(
                         job,
                         root -> {
                             ObjectNode status = root.withObject("/status");
                             if (!suspended && !status.has("startTime")) {
-                                status.put("startTime", Drafts.time(now));
+                                status.put("startTime", ControllerWrites.timestamp(now));
                             }
-                            status.put("active", complete ? 0 : Math.max(0, wanted));
+                            status.put("active", complete ? 0 : Math.max(0, desiredActive));
                             status.put(
-                                    "ready", (int) active.stream().filter(Pods::isReady).count());
+                                    "ready", (int) active.stream().filter(PodFields::isReady).count());
                             status.put("succeeded", succeeded);
                             if (complete) {
-                                status.put("completionTime", Drafts.time(now));
-                                Pods.setCondition(
+                                status.put("completionTime", ControllerWrites.timestamp(now));
+                                PodFields.setCondition(
                                         status, "Complete", true, "CompletionsReached", "", now);
                             }
                         }));

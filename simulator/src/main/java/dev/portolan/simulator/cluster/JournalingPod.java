@@ -1,7 +1,7 @@
 package dev.portolan.simulator.cluster;
 
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -21,32 +21,32 @@ public record JournalingPod(String uid, Namespace namespace, String claim, Durat
     /**
  * The annotation that names the volume or claim template to write to.
  */
-    public static final String VOLUME = "simulator.portolan.dev/journal";
+    public static final String VOLUME_ANNOTATION = "simulator.portolan.dev/journal";
 
     /**
  * The annotation that sets the milliseconds between lines. The default is {@link #DEFAULT_INTERVAL}.
  */
-    public static final String INTERVAL = "simulator.portolan.dev/journal-interval-ms";
+    public static final String INTERVAL_ANNOTATION = "simulator.portolan.dev/journal-interval-ms";
 
     static final Duration DEFAULT_INTERVAL = Duration.ofMillis(50);
 
     /**
  * Returns all journaling pods in a member's store.
  */
-    public static List<JournalingPod> in(ResourceStore store) {
-        return store.list(ResourceType.PODS, Namespace.NONE, ReadLevel.LOCAL).items().stream()
-                .filter(pod -> Pods.isRunning(pod) && Pods.isActive(pod))
+    public static List<JournalingPod> listFrom(ResourceStore store) {
+        return store.list(ResourceType.PODS, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
+                .filter(pod -> PodFields.isRunning(pod) && PodFields.isActive(pod))
                 .flatMap(pod -> of(pod).stream())
                 .toList();
     }
 
     private static Optional<JournalingPod> of(StoredObject pod) {
         Map<String, String> annotations = pod.content().annotations();
-        String claim = Pods.claims(pod).get(annotations.getOrDefault(VOLUME, ""));
+        String claim = PodFields.claimsByVolume(pod).get(annotations.getOrDefault(VOLUME_ANNOTATION, ""));
         if (claim == null) {
             return Optional.empty();
         }
-        String millis = annotations.get(INTERVAL);
+        String millis = annotations.get(INTERVAL_ANNOTATION);
         Duration interval =
                 millis == null ? DEFAULT_INTERVAL : Duration.ofMillis(Long.parseLong(millis));
         return Optional.of(

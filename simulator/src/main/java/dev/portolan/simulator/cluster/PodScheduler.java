@@ -20,56 +20,56 @@ import java.util.TreeMap;
 /**
  * The simulated kube-scheduler. Filters nodes by schedulability, node selector, required node affinity and free capacity, then binds the pod to the node with the largest fraction of free CPU.
  */
-final class PodScheduler implements Controller {
+final class PodScheduler implements SimulatedController {
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        List<StoredObject> pods = snapshot.all(ResourceType.PODS);
-        List<StoredObject> waiting =
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        List<StoredObject> pods = snapshot.list(ResourceType.PODS);
+        List<StoredObject> pending =
                 pods.stream()
-                        .filter(pod -> Pods.node(pod).isEmpty() && Pods.isActive(pod))
+                        .filter(pod -> PodFields.nodeName(pod).isEmpty() && PodFields.isActive(pod))
                         .toList();
-        if (waiting.isEmpty()) {
-            return step.build();
+        if (pending.isEmpty()) {
+            return result.build();
         }
-        Map<String, Room> rooms = rooms(snapshot.all(ResourceType.NODES), pods);
-        for (StoredObject pod : waiting) {
-            ResourceVector request = Pods.requests(pod.content());
-            Optional<Room> best =
-                    rooms.values().stream()
-                            .filter(room -> room.refusal(pod, request).isEmpty())
-                            .max(Comparator.comparingDouble(room -> room.emptiness(request)));
+        Map<String, NodeInfo> nodeInfos = nodeInfos(snapshot.list(ResourceType.NODES), pods);
+        for (StoredObject pod : pending) {
+            ResourceVector request = PodFields.requests(pod.content());
+            Optional<NodeInfo> best =
+                    nodeInfos.values().stream()
+                            .filter(nodeInfo -> nodeInfo.filterReason(pod, request).isEmpty())
+                            .max(Comparator.comparingDouble(nodeInfo -> nodeInfo.freeCpuFraction(request)));
             if (best.isPresent()) {
-                step.write(bind(pod, best.get().name(), now));
-                rooms.computeIfPresent(best.get().name(), (name, room) -> room.less(request));
+                result.write(bind(pod, best.get().name(), now));
+                nodeInfos.computeIfPresent(best.get().name(), (name, nodeInfo) -> nodeInfo.minus(request));
             } else {
-                step.write(refuse(pod, rooms, request, now));
+                result.write(markUnschedulable(pod, nodeInfos, request, now));
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static Optional<Write> bind(StoredObject pod, String node, Instant now) {
-        return Drafts.change(
+        return ControllerWrites.update(
                 pod,
                 root -> {
                     root.withObject("/spec").put("nodeName", node);
-                    Pods.setCondition(
+                    PodFields.setCondition(
                             root.withObject("/status"), "PodScheduled", true, "", "", now);
                 });
     }
 
-    private static Optional<Write> refuse(
-            StoredObject pod, Map<String, Room> rooms, ResourceVector request, Instant now) {
-        Map<String, Integer> refusals = new TreeMap<>();
-        rooms.values().forEach(room -> refusals.merge(room.refusal(pod, request), 1, Integer::sum));
-        var message = new StringBuilder("0/" + rooms.size() + " nodes are available");
-        refusals.forEach(
-                (why, count) -> message.append(", ").append(count).append(' ').append(why));
-        return Drafts.change(
+    private static Optional<Write> markUnschedulable(
+            StoredObject pod, Map<String, NodeInfo> nodeInfos, ResourceVector request, Instant now) {
+        Map<String, Integer> reasonCounts = new TreeMap<>();
+        nodeInfos.values().forEach(nodeInfo -> reasonCounts.merge(nodeInfo.filterReason(pod, request), 1, Integer::sum));
+        var message = new StringBuilder("0/" + nodeInfos.size() + " nodes are available");
+        reasonCounts.forEach(
+                (reason, count) -> message.append(", ").append(count).append(' ').append(reason));
+        return ControllerWrites.update(
                 pod,
                 root ->
-                        Pods.setCondition(
+                        PodFields.setCondition(
                                 root.withObject("/status").put("phase", "Pending"),
                                 "PodScheduled",
                                 false,
@@ -78,26 +78,26 @@ final class PodScheduler implements Controller {
                                 now));
     }
 
-    private static Map<String, Room> rooms(List<StoredObject> nodes, List<StoredObject> pods) {
-        Map<String, Room> rooms = new LinkedHashMap<>();
+    private static Map<String, NodeInfo> nodeInfos(List<StoredObject> nodes, List<StoredObject> pods) {
+        Map<String, NodeInfo> nodeInfos = new LinkedHashMap<>();
         for (StoredObject node : nodes) {
             ResourceVector allocatable =
                     node.content().read(ResourceVector.class, "status", "allocatable");
-            rooms.put(node.key().name(), new Room(node, allocatable, allocatable));
+            nodeInfos.put(node.key().name(), new NodeInfo(node, allocatable, allocatable));
         }
         for (StoredObject pod : pods) {
-            if (!Pods.isOver(pod)) {
-                rooms.computeIfPresent(
-                        Pods.node(pod), (name, room) -> room.less(Pods.requests(pod.content())));
+            if (!PodFields.isTerminal(pod)) {
+                nodeInfos.computeIfPresent(
+                        PodFields.nodeName(pod), (name, nodeInfo) -> nodeInfo.minus(PodFields.requests(pod.content())));
             }
         }
-        return rooms;
+        return nodeInfos;
     }
 
     /**
  * Returns true if a node's labels satisfy the pod's node selector and required node affinity.
  */
-    static boolean allows(JsonNode podSpec, Map<String, String> nodeLabels) {
+    static boolean matchesNode(JsonNode podSpec, Map<String, String> nodeLabels) {
         boolean selected =
                 podSpec.path("nodeSelector").properties().stream()
                         .allMatch(label ->
@@ -121,19 +121,19 @@ final class PodScheduler implements Controller {
     /**
  * A node and its free capacity.
  */
-    private record Room(StoredObject node, ResourceVector allocatable, ResourceVector free) {
+    private record NodeInfo(StoredObject node, ResourceVector allocatable, ResourceVector free) {
         String name() {
             return node.key().name();
         }
 
-        Room less(ResourceVector request) {
-            return new Room(node, allocatable, free.minus(request));
+        NodeInfo minus(ResourceVector request) {
+            return new NodeInfo(node, allocatable, free.minus(request));
         }
 
         /**
  * Returns the fraction of allocatable CPU that would remain after the request.
  */
-        double emptiness(ResourceVector request) {
+        double freeCpuFraction(ResourceVector request) {
             return (double) (free.cpu().value() - request.cpu().value())
                     / Math.max(1, allocatable.cpu().value());
         }
@@ -141,17 +141,17 @@ final class PodScheduler implements Controller {
         /**
  * Returns kube-scheduler's message for why the pod does not fit, or an empty string if it fits.
  */
-        String refusal(StoredObject pod, ResourceVector request) {
+        String filterReason(StoredObject pod, ResourceVector request) {
             if (node.content().at("spec", "unschedulable").asBoolean()) {
                 return "node(s) were unschedulable";
             }
-            if (!allows(pod.content().at("spec"), node.content().labels())) {
+            if (!matchesNode(pod.content().at("spec"), node.content().labels())) {
                 return "node(s) didn't match Pod's node affinity/selector";
             }
-            String lacking = request.firstBeyond(free);
-            return lacking.isEmpty()
+            String insufficient = request.firstInsufficientResource(free);
+            return insufficient.isEmpty()
                     ? ""
-                    : lacking.equals("pods") ? "Too many pods" : "Insufficient " + lacking;
+                    : insufficient.equals("pods") ? "Too many pods" : "Insufficient " + insufficient;
         }
     }
 }

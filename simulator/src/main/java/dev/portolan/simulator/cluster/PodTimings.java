@@ -4,11 +4,11 @@ import java.time.Duration;
 
 /**
  * The durations in the lifecycle of a simulated pod.
- * @param start the time from scheduling to readiness
- * @param stop the time from the deletion request to removal
- * @param run the time until a run-to-completion pod, such as a Job's, succeeds
+ * @param startDelay the time from scheduling to readiness
+ * @param stopDelay the time from the deletion request to removal
+ * @param runTime the time until a run-to-completion pod, such as a Job's, succeeds
  */
-public record PodTimings(Duration start, Duration stop, Duration run) {
+public record PodTimings(Duration startDelay, Duration stopDelay, Duration runTime) {
     /**
  * Short delays that still make each phase visible in the demo.
  */

@@ -10,44 +10,44 @@ import java.util.List;
 /**
  * The simulated ReplicaSet controller: maintains the desired number of pods. A scale-down deletes unready pods first, then the newest.
  */
-final class ReplicaSetController implements Controller {
-    private static final Comparator<StoredObject> GOES_FIRST =
-            Comparator.comparing(Pods::isReady)
+final class ReplicaSetController implements SimulatedController {
+    private static final Comparator<StoredObject> SCALE_DOWN_ORDER =
+            Comparator.comparing(PodFields::isReady)
                     .thenComparing(pod -> pod.created(), Comparator.reverseOrder());
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        for (StoredObject set : snapshot.all(ResourceType.REPLICA_SETS)) {
-            if (!Drafts.isDeleted(set)) {
-                reconcile(set, snapshot.controlledBy(set, ResourceType.PODS), now, step);
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        for (StoredObject replicaSet : snapshot.list(ResourceType.REPLICA_SETS)) {
+            if (!ControllerWrites.isTerminating(replicaSet)) {
+                reconcile(replicaSet, snapshot.controlledBy(replicaSet, ResourceType.PODS), now, result);
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static void reconcile(
-            StoredObject set, List<StoredObject> owned, Instant now, Step.Builder step) {
-        List<StoredObject> pods = owned.stream().filter(Pods::isActive).toList();
-        int desired = Replicas.desired(set);
+            StoredObject replicaSet, List<StoredObject> owned, Instant now, ControllerResult.Builder result) {
+        List<StoredObject> pods = owned.stream().filter(PodFields::isActive).toList();
+        int desired = WorkloadCounts.desiredReplicas(replicaSet);
         for (int i = pods.size(); i < desired; i++) {
-            String name = set.key().name() + "-" + Drafts.suffix(set.content().uid() + now + i);
-            step.write(Drafts.create(ResourceType.PODS, Drafts.pod(set, name, now)));
+            String name = replicaSet.key().name() + "-" + ControllerWrites.nameSuffix(replicaSet.content().uid() + now + i);
+            result.write(ControllerWrites.create(ResourceType.PODS, ControllerWrites.podFromTemplate(replicaSet, name, now)));
         }
         pods.stream()
-                .sorted(GOES_FIRST)
+                .sorted(SCALE_DOWN_ORDER)
                 .limit(Math.max(0, pods.size() - desired))
-                .forEach(pod -> step.write(Drafts.delete(pod, now)));
-        int ready = (int) pods.stream().filter(Pods::isReady).count();
-        step.write(
-                Drafts.change(
-                        set,
+                .forEach(pod -> result.write(ControllerWrites.delete(pod, now)));
+        int ready = (int) pods.stream().filter(PodFields::isReady).count();
+        result.write(
+                ControllerWrites.update(
+                        replicaSet,
                         root ->
                                 root.withObject("/status")
                                         .put("replicas", pods.size())
                                         .put("fullyLabeledReplicas", pods.size())
                                         .put("readyReplicas", ready)
                                         .put("availableReplicas", ready)
-                                        .put("observedGeneration", Replicas.generation(set))));
+                                        .put("observedGeneration", WorkloadCounts.generation(replicaSet))));
     }
 }

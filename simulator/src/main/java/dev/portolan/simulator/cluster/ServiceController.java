@@ -15,54 +15,54 @@ import java.util.Set;
 /**
  * Allocates cluster IPs, node ports and load balancer IPs for the Services of a simulated member.
  */
-final class ServiceController implements Controller {
-    private static final int FIRST_LOAD_BALANCER = 10;
-    private static final int LAST_LOAD_BALANCER = 250;
+final class ServiceController implements SimulatedController {
+    private static final int FIRST_LOAD_BALANCER_HOST = 10;
+    private static final int LAST_LOAD_BALANCER_HOST = 250;
     private static final int FIRST_NODE_PORT = 30_000;
-    private static final int NODE_PORTS = 2_768;
-    private static final int SERVICE_HOSTS = 65_000;
+    private static final int NODE_PORT_COUNT = 2_768;
+    private static final int CLUSTER_IP_COUNT = 65_000;
 
-    private final String clusterNetwork;
-    private final String outsidePrefix;
+    private final String serviceCidrPrefix;
+    private final String loadBalancerPrefix;
 
     /**
- * @param clusterNetwork the first two octets of cluster IPs
- * @param outsidePrefix the first three octets of load balancer IPs
+ * @param serviceCidrPrefix the first two octets of cluster IPs
+ * @param loadBalancerPrefix the first three octets of load balancer IPs
  */
-    ServiceController(String clusterNetwork, String outsidePrefix) {
-        this.clusterNetwork = clusterNetwork;
-        this.outsidePrefix = outsidePrefix;
+    ServiceController(String serviceCidrPrefix, String loadBalancerPrefix) {
+        this.serviceCidrPrefix = serviceCidrPrefix;
+        this.loadBalancerPrefix = loadBalancerPrefix;
     }
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        List<StoredObject> services = snapshot.all(ResourceType.SERVICES);
-        Taken taken = Taken.of(services);
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        List<StoredObject> services = snapshot.list(ResourceType.SERVICES);
+        Allocations allocations = Allocations.of(services);
         for (StoredObject service : services) {
             String type = service.content().text("spec", "type");
-            if (Drafts.isDeleted(service) || type.equals("ExternalName")) {
+            if (ControllerWrites.isTerminating(service) || type.equals("ExternalName")) {
                 continue;
             }
-            step.write(
-                    Drafts.change(
+            result.write(
+                    ControllerWrites.update(
                             service,
                             root -> {
                                 ObjectNode spec = root.withObject("/spec");
-                                clusterAddress(service, spec, taken);
+                                assignClusterIp(service, spec, allocations);
                                 if (type.equals("NodePort") || type.equals("LoadBalancer")) {
-                                    nodePorts(service, spec.withArray("ports"), taken);
+                                    assignNodePorts(service, spec.withArray("ports"), allocations);
                                 }
-                                loadBalancer(type, root.withObject("/status"), taken);
+                                updateLoadBalancer(type, root.withObject("/status"), allocations);
                             }));
         }
-        return step.build();
+        return result.build();
     }
 
-    private void clusterAddress(StoredObject service, ObjectNode spec, Taken taken) {
+    private void assignClusterIp(StoredObject service, ObjectNode spec, Allocations allocations) {
         String address = spec.path("clusterIP").asText();
         if (address.isEmpty()) {
-            address = freeClusterAddress(service, taken);
+            address = allocateClusterIp(service, allocations);
             spec.put("clusterIP", address);
         }
         if (!spec.has("clusterIPs")) {
@@ -77,37 +77,37 @@ final class ServiceController implements Controller {
         }
     }
 
-    private String freeClusterAddress(StoredObject service, Taken taken) {
-        int start = Math.floorMod(service.content().uid().hashCode(), SERVICE_HOSTS);
-        for (int i = 0; i < SERVICE_HOSTS; i++) {
-            int host = 256 + (start + i) % SERVICE_HOSTS;
-            String candidate = clusterNetwork + "." + host / 256 % 256 + "." + host % 256;
-            if (taken.addresses.add(candidate)) {
+    private String allocateClusterIp(StoredObject service, Allocations allocations) {
+        int start = Math.floorMod(service.content().uid().hashCode(), CLUSTER_IP_COUNT);
+        for (int i = 0; i < CLUSTER_IP_COUNT; i++) {
+            int host = 256 + (start + i) % CLUSTER_IP_COUNT;
+            String candidate = serviceCidrPrefix + "." + host / 256 % 256 + "." + host % 256;
+            if (allocations.addresses.add(candidate)) {
                 return candidate;
             }
         }
         throw new IllegalStateException(
-                service.key() + ": no free cluster IP in " + clusterNetwork + ".0.0/16");
+                service.key() + ": no free cluster IP in " + serviceCidrPrefix + ".0.0/16");
     }
 
-    private static void nodePorts(StoredObject service, ArrayNode ports, Taken taken) {
-        int start = Math.floorMod(service.content().uid().hashCode(), NODE_PORTS);
+    private static void assignNodePorts(StoredObject service, ArrayNode ports, Allocations allocations) {
+        int start = Math.floorMod(service.content().uid().hashCode(), NODE_PORT_COUNT);
         ports.forEach(port -> {
-            for (int i = 0; i < NODE_PORTS && !port.has("nodePort"); i++) {
-                int candidate = FIRST_NODE_PORT + (start + i) % NODE_PORTS;
-                if (taken.nodePorts.add(candidate)) {
+            for (int i = 0; i < NODE_PORT_COUNT && !port.has("nodePort"); i++) {
+                int candidate = FIRST_NODE_PORT + (start + i) % NODE_PORT_COUNT;
+                if (allocations.nodePorts.add(candidate)) {
                     ((ObjectNode) port).put("nodePort", candidate);
                 }
             }
         });
     }
 
-    private void loadBalancer(String type, ObjectNode status, Taken taken) {
+    private void updateLoadBalancer(String type, ObjectNode status, Allocations allocations) {
         ObjectNode balancer = status.withObject("/loadBalancer");
         if (!type.equals("LoadBalancer")) {
             balancer.remove("ingress");
         } else if (balancer.path("ingress").isEmpty()) {
-            freeOutside(taken)
+            allocateExternalIp(allocations)
                     .ifPresent(address ->
                             balancer.putArray("ingress")
                                     .addObject()
@@ -119,10 +119,10 @@ final class ServiceController implements Controller {
     /**
  * Allocates the next load balancer IP. If none is left, the Service stays pending, as at a cloud's quota.
  */
-    private Optional<String> freeOutside(Taken taken) {
-        for (int host = FIRST_LOAD_BALANCER; host <= LAST_LOAD_BALANCER; host++) {
-            String candidate = outsidePrefix + "." + host;
-            if (taken.addresses.add(candidate)) {
+    private Optional<String> allocateExternalIp(Allocations allocations) {
+        for (int host = FIRST_LOAD_BALANCER_HOST; host <= LAST_LOAD_BALANCER_HOST; host++) {
+            String candidate = loadBalancerPrefix + "." + host;
+            if (allocations.addresses.add(candidate)) {
                 return Optional.of(candidate);
             }
         }
@@ -132,19 +132,19 @@ final class ServiceController implements Controller {
     /**
  * The IPs and node ports in use, including those allocated during the current pass.
  */
-    private record Taken(Set<String> addresses, Set<Integer> nodePorts) {
-        static Taken of(List<StoredObject> services) {
-            var taken = new Taken(new HashSet<>(), new HashSet<>());
+    private record Allocations(Set<String> addresses, Set<Integer> nodePorts) {
+        static Allocations of(List<StoredObject> services) {
+            var allocations = new Allocations(new HashSet<>(), new HashSet<>());
             for (StoredObject service : services) {
-                taken.addresses.add(service.content().text("spec", "clusterIP"));
+                allocations.addresses.add(service.content().text("spec", "clusterIP"));
                 service.content()
                         .items("status", "loadBalancer", "ingress")
-                        .forEach(ingress -> taken.addresses.add(ingress.path("ip").asText()));
+                        .forEach(ingress -> allocations.addresses.add(ingress.path("ip").asText()));
                 service.content()
                         .items("spec", "ports")
-                        .forEach(port -> taken.nodePorts.add(port.path("nodePort").asInt()));
+                        .forEach(port -> allocations.nodePorts.add(port.path("nodePort").asInt()));
             }
-            return taken;
+            return allocations;
         }
     }
 }

@@ -19,150 +19,150 @@ import java.util.TreeMap;
 /**
  * The simulated StatefulSet controller. Creates pods and their claims in ordinal order, or all at once with the {@code Parallel} policy. Scales down and updates from the highest ordinal. Claims outlive their pods.
  */
-final class StatefulSetController implements Controller {
+final class StatefulSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        for (StoredObject set : snapshot.all(ResourceType.STATEFUL_SETS)) {
-            if (!Drafts.isDeleted(set)) {
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        for (StoredObject statefulSet : snapshot.list(ResourceType.STATEFUL_SETS)) {
+            if (!ControllerWrites.isTerminating(statefulSet)) {
                 TreeMap<Integer, StoredObject> pods = new TreeMap<>();
-                for (StoredObject pod : snapshot.controlledBy(set, ResourceType.PODS)) {
+                for (StoredObject pod : snapshot.controlledBy(statefulSet, ResourceType.PODS)) {
                     pods.put(ordinal(pod), pod);
                 }
-                reconcile(set, pods, snapshot, now, step);
-                step.write(status(set, pods));
+                reconcile(statefulSet, pods, snapshot, now, result);
+                result.write(updateStatus(statefulSet, pods));
             }
         }
-        return step.build();
+        return result.build();
     }
 
     private static void reconcile(
-            StoredObject set,
+            StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
-            ClusterSnapshot snapshot,
+            ControllerSnapshot snapshot,
             Instant now,
-            Step.Builder step) {
-        int desired = Replicas.desired(set);
-        boolean parallel = set.content().text("spec", "podManagementPolicy").equals("Parallel");
+            ControllerResult.Builder result) {
+        int desired = WorkloadCounts.desiredReplicas(statefulSet);
+        boolean parallel = statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
         for (int ordinal = 0; ordinal < desired; ordinal++) {
             StoredObject pod = pods.get(ordinal);
             if (pod == null) {
-                makeClaims(set, ordinal, snapshot, now, step);
-                step.write(Drafts.create(ResourceType.PODS, pod(set, ordinal, now)));
-            } else if (Pods.isOver(pod)) {
-                step.write(Drafts.delete(pod, now));
+                createClaims(statefulSet, ordinal, snapshot, now, result);
+                result.write(ControllerWrites.create(ResourceType.PODS, newPod(statefulSet, ordinal, now)));
+            } else if (PodFields.isTerminal(pod)) {
+                result.write(ControllerWrites.delete(pod, now));
             }
-            if (!parallel && (pod == null || !Pods.isReadyAndActive(pod))) {
+            if (!parallel && (pod == null || !PodFields.isReadyAndActive(pod))) {
                 return;
             }
         }
-        Map<Integer, StoredObject> beyond = pods.tailMap(desired, true).descendingMap();
-        for (StoredObject pod : beyond.values()) {
-            step.write(Drafts.delete(pod, now));
+        Map<Integer, StoredObject> excess = pods.tailMap(desired, true).descendingMap();
+        for (StoredObject pod : excess.values()) {
+            result.write(ControllerWrites.delete(pod, now));
             if (!parallel) {
                 return;
             }
         }
-        update(set, pods, now, step);
+        rollingUpdate(statefulSet, pods, now, result);
     }
 
     /**
  * Deletes the outdated pod with the highest ordinal, once all pods are ready.
  */
-    private static void update(
-            StoredObject set,
+    private static void rollingUpdate(
+            StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
             Instant now,
-            Step.Builder step) {
-        boolean onDelete = set.content().text("spec", "updateStrategy", "type").equals("OnDelete");
-        boolean allReady = pods.values().stream().allMatch(Pods::isReadyAndActive);
+            ControllerResult.Builder result) {
+        boolean onDelete = statefulSet.content().text("spec", "updateStrategy", "type").equals("OnDelete");
+        boolean allReady = pods.values().stream().allMatch(PodFields::isReadyAndActive);
         if (onDelete || !allReady) {
             return;
         }
         int partition =
-                set.content().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
+                statefulSet.content().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
         pods.tailMap(partition, true).descendingMap().values().stream()
-                .filter(pod -> !hash(set).equals(pod.content().labels().get(HASH_LABEL)))
+                .filter(pod -> !templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
                 .findFirst()
-                .ifPresent(pod -> step.write(Drafts.delete(pod, now)));
+                .ifPresent(pod -> result.write(ControllerWrites.delete(pod, now)));
     }
 
-    private static void makeClaims(
-            StoredObject set,
+    private static void createClaims(
+            StoredObject statefulSet,
             int ordinal,
-            ClusterSnapshot snapshot,
+            ControllerSnapshot snapshot,
             Instant now,
-            Step.Builder step) {
-        Namespace namespace = set.key().namespace();
-        for (JsonNode template : set.content().items("spec", "volumeClaimTemplates")) {
-            String name = claim(set, template, ordinal);
+            ControllerResult.Builder result) {
+        Namespace namespace = statefulSet.key().namespace();
+        for (JsonNode template : statefulSet.content().items("spec", "volumeClaimTemplates")) {
+            String name = claimName(statefulSet, template, ordinal);
             if (snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, name).isEmpty()) {
                 ObjectNode claim =
-                        Drafts.object("v1", "PersistentVolumeClaim", namespace, name, now);
+                        ControllerWrites.newObject("v1", "PersistentVolumeClaim", namespace, name, now);
                 ObjectNode metadata = claim.withObject("/metadata");
                 for (String field : new String[] {"labels", "annotations"}) {
                     if (template.path("metadata").path(field).isObject()) {
                         metadata.set(field, template.path("metadata").path(field).deepCopy());
                     }
                 }
-                set.content()
+                statefulSet.content()
                         .textMap("spec", "selector", "matchLabels")
                         .forEach(metadata.withObject("/labels")::put);
                 claim.set("spec", template.path("spec").deepCopy());
                 claim.putObject("status").put("phase", "Pending");
-                step.write(Drafts.create(ResourceType.VOLUME_CLAIMS, claim));
+                result.write(ControllerWrites.create(ResourceType.VOLUME_CLAIMS, claim));
             }
         }
     }
 
-    private static ObjectNode pod(StoredObject set, int ordinal, Instant now) {
-        String name = set.key().name() + "-" + ordinal;
-        ObjectNode pod = Drafts.pod(set, name, now);
+    private static ObjectNode newPod(StoredObject statefulSet, int ordinal, Instant now) {
+        String name = statefulSet.key().name() + "-" + ordinal;
+        ObjectNode pod = ControllerWrites.podFromTemplate(statefulSet, name, now);
         pod.withObject("/metadata")
                 .withObject("/labels")
                 .put("statefulset.kubernetes.io/pod-name", name)
                 .put("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
-                .put(HASH_LABEL, hash(set));
+                .put(HASH_LABEL, templateHash(statefulSet));
         ObjectNode spec = pod.withObject("/spec");
-        spec.put("hostname", name).put("subdomain", set.content().text("spec", "serviceName"));
+        spec.put("hostname", name).put("subdomain", statefulSet.content().text("spec", "serviceName"));
         ArrayNode volumes = spec.withArray("volumes");
-        for (JsonNode template : set.content().items("spec", "volumeClaimTemplates")) {
+        for (JsonNode template : statefulSet.content().items("spec", "volumeClaimTemplates")) {
             volumes.addObject()
                     .put("name", template.path("metadata").path("name").asText())
                     .putObject("persistentVolumeClaim")
-                    .put("claimName", claim(set, template, ordinal));
+                    .put("claimName", claimName(statefulSet, template, ordinal));
         }
         return pod;
     }
 
-    private static String claim(StoredObject set, JsonNode template, int ordinal) {
+    private static String claimName(StoredObject statefulSet, JsonNode template, int ordinal) {
         return template.path("metadata").path("name").asText()
                 + "-"
-                + set.key().name()
+                + statefulSet.key().name()
                 + "-"
                 + ordinal;
     }
 
-    private static Optional<Write> status(
-            StoredObject set, NavigableMap<Integer, StoredObject> owned) {
+    private static Optional<Write> updateStatus(
+            StoredObject statefulSet, NavigableMap<Integer, StoredObject> owned) {
         List<StoredObject> pods = List.copyOf(owned.values());
-        int ready = (int) pods.stream().filter(Pods::isReadyAndActive).count();
+        int ready = (int) pods.stream().filter(PodFields::isReadyAndActive).count();
         int updated =
                 (int)
                         pods.stream()
                                 .filter(pod ->
-                                        hash(set).equals(pod.content().labels().get(HASH_LABEL)))
+                                        templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
                                 .count();
-        String revision = set.key().name() + "-" + hash(set);
+        String revision = statefulSet.key().name() + "-" + templateHash(statefulSet);
         boolean complete = updated == pods.size();
-        String before = set.content().text("status", "currentRevision");
-        return Drafts.change(
-                set,
+        String currentRevision = statefulSet.content().text("status", "currentRevision");
+        return ControllerWrites.update(
+                statefulSet,
                 root ->
                         root.withObject("/status")
-                                .put("observedGeneration", Replicas.generation(set))
+                                .put("observedGeneration", WorkloadCounts.generation(statefulSet))
                                 .put("replicas", pods.size())
                                 .put("readyReplicas", ready)
                                 .put("availableReplicas", ready)
@@ -171,12 +171,12 @@ final class StatefulSetController implements Controller {
                                 .put("updateRevision", revision)
                                 .put(
                                         "currentRevision",
-                                        complete || before.isEmpty() ? revision : before)
+                                        complete || currentRevision.isEmpty() ? revision : currentRevision)
                                 .put("collisionCount", 0));
     }
 
-    private static String hash(StoredObject set) {
-        return Drafts.hash(set.content().at("spec", "template"));
+    private static String templateHash(StoredObject statefulSet) {
+        return ControllerWrites.templateHash(statefulSet.content().at("spec", "template"));
     }
 
     private static int ordinal(StoredObject pod) {

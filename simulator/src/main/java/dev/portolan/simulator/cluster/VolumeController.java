@@ -7,8 +7,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.model.workload.VolumeNeed;
-import dev.portolan.simulator.cluster.MemberPlan.StorageClassPlan;
+import dev.portolan.model.workload.VolumeRequirement;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -19,116 +19,116 @@ import java.util.Optional;
 /**
  * The simulated dynamic provisioner: creates a directory and a PersistentVolume for each claim, and binds them. When the claim is deleted, both are deleted too, unless the reclaim policy is {@code Retain} or a VolumeGroup lists the claim. Publishes each class's free capacity as a CSIStorageCapacity.
  */
-final class VolumeController implements Controller {
+final class VolumeController implements SimulatedController {
     static final ResourceType CAPACITIES =
             new ResourceType("storage.k8s.io", "csistoragecapacities");
-    private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
+    private static final String DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
 
-    private final Map<String, StorageClassPlan> classes = new HashMap<>();
+    private final Map<String, StorageClassSpec> classes = new HashMap<>();
     private final VolumePaths paths;
 
-    VolumeController(List<StorageClassPlan> plans, VolumePaths paths) {
-        plans.forEach(plan -> classes.put(plan.name(), plan));
+    VolumeController(List<StorageClassSpec> classSpecs, VolumePaths paths) {
+        classSpecs.forEach(classSpec -> classes.put(classSpec.name(), classSpec));
         this.paths = paths;
     }
 
     @Override
-    public Step step(ClusterSnapshot snapshot, Instant now) {
-        var step = new Step.Builder();
-        Map<String, Bytes> free = free(snapshot);
-        for (StoredObject claim : snapshot.all(ResourceType.VOLUME_CLAIMS)) {
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        Map<String, Bytes> freeByClass = freeCapacity(snapshot);
+        for (StoredObject claim : snapshot.list(ResourceType.VOLUME_CLAIMS)) {
             if (!claim.content().text("status", "phase").equals("Bound")
-                    && !Drafts.isDeleted(claim)) {
-                provision(claim, snapshot, free, now, step);
+                    && !ControllerWrites.isTerminating(claim)) {
+                provision(claim, snapshot, freeByClass, now, result);
             }
         }
-        for (StoredObject volume : snapshot.all(ResourceType.VOLUMES)) {
-            reclaim(volume, snapshot, step);
+        for (StoredObject volume : snapshot.list(ResourceType.VOLUMES)) {
+            reclaim(volume, snapshot, result);
         }
-        free.forEach((name, bytes) ->
+        freeByClass.forEach((name, bytes) ->
                 snapshot.get(CAPACITIES, Namespace.of("kube-system"), "simulated-" + name)
                         .ifPresent(capacity ->
-                                step.write(
-                                        Drafts.change(
+                                result.write(
+                                        ControllerWrites.update(
                                                 capacity,
                                                 root -> root.put("capacity", bytes.toString())))));
-        return step.build();
+        return result.build();
     }
 
-    private Map<String, Bytes> free(ClusterSnapshot snapshot) {
-        Map<String, Bytes> free = new HashMap<>();
-        classes.forEach((name, plan) -> free.put(name, plan.capacity()));
-        for (StoredObject volume : snapshot.all(ResourceType.VOLUMES)) {
+    private Map<String, Bytes> freeCapacity(ControllerSnapshot snapshot) {
+        Map<String, Bytes> freeByClass = new HashMap<>();
+        classes.forEach((name, classSpec) -> freeByClass.put(name, classSpec.capacity()));
+        for (StoredObject volume : snapshot.list(ResourceType.VOLUMES)) {
             Bytes size = Bytes.parse(volume.content().text("spec", "capacity", "storage"));
-            free.computeIfPresent(
+            freeByClass.computeIfPresent(
                     volume.content().text("spec", "storageClassName"),
-                    (name, left) -> new Bytes(left.value() - size.value()));
+                    (name, remaining) -> new Bytes(remaining.value() - size.value()));
         }
-        return free;
+        return freeByClass;
     }
 
     private void provision(
             StoredObject claim,
-            ClusterSnapshot snapshot,
-            Map<String, Bytes> free,
+            ControllerSnapshot snapshot,
+            Map<String, Bytes> freeByClass,
             Instant now,
-            Step.Builder step) {
+            ControllerResult.Builder result) {
         Optional<StoredObject> storageClass = storageClass(claim, snapshot);
         String requested = claim.content().text("spec", "resources", "requests", "storage");
         Bytes size = requested.isEmpty() ? Bytes.ZERO : Bytes.parse(requested);
         String className = storageClass.map(found -> found.key().name()).orElse("");
         boolean fits =
                 storageClass.isPresent()
-                        && free.getOrDefault(className, size).compareTo(size) >= 0
+                        && freeByClass.getOrDefault(className, size).compareTo(size) >= 0
                         && sourceIsReady(claim, snapshot);
         if (!fits) {
-            step.write(
-                    Drafts.change(
+            result.write(
+                    ControllerWrites.update(
                             claim, root -> root.withObject("/status").put("phase", "Pending")));
             return;
         }
-        free.computeIfPresent(className, (name, left) -> new Bytes(left.value() - size.value()));
+        freeByClass.computeIfPresent(className, (name, remaining) -> new Bytes(remaining.value() - size.value()));
         Namespace namespace = claim.key().namespace();
-        source(claim)
+        sourceSnapshot(claim)
                 .ifPresentOrElse(
                         snapshotName ->
-                                step.effect(
-                                        new Effect.RestoreSnapshot(
+                                result.effect(
+                                        new ControllerEffect.RestoreSnapshot(
                                                 namespace, snapshotName, claim.key().name())),
-                        () -> step.effect(new Effect.MakeFolder(namespace, claim.key().name())));
+                        () -> result.effect(new ControllerEffect.CreateVolume(namespace, claim.key().name())));
         String volume = "pvc-" + claim.content().uid();
         if (snapshot.get(ResourceType.VOLUMES, Namespace.NONE, volume).isEmpty()) {
-            step.write(volume(claim, volume, storageClass.get(), now));
+            result.write(createVolume(claim, volume, storageClass.get(), now));
         }
-        step.write(Drafts.change(claim, root -> bind(root, volume, className)));
+        result.write(ControllerWrites.update(claim, root -> bind(root, volume, className)));
     }
 
     private static Optional<StoredObject> storageClass(
-            StoredObject claim, ClusterSnapshot snapshot) {
-        Optional<String> named = VolumeNeed.storageClass(claim.content().node());
-        return snapshot.all(ResourceType.STORAGE_CLASSES).stream()
+            StoredObject claim, ControllerSnapshot snapshot) {
+        Optional<String> requestedClass = VolumeRequirement.storageClass(claim.content().node());
+        return snapshot.list(ResourceType.STORAGE_CLASSES).stream()
                 .filter(found ->
-                        named.map(found.key().name()::equals)
+                        requestedClass.map(found.key().name()::equals)
                                 .orElseGet(() ->
                                         "true"
                                                 .equals(
                                                         found.content()
                                                                 .annotations()
-                                                                .get(DEFAULT_CLASS))))
+                                                                .get(DEFAULT_CLASS_ANNOTATION))))
                 .findFirst();
     }
 
     /**
  * Returns the name of the VolumeSnapshot in a claim's {@code dataSource}, if any.
  */
-    private static Optional<String> source(StoredObject claim) {
+    private static Optional<String> sourceSnapshot(StoredObject claim) {
         return claim.content().text("spec", "dataSource", "kind").equals("VolumeSnapshot")
                 ? claim.content().optionalText("spec", "dataSource", "name")
                 : Optional.empty();
     }
 
-    private static boolean sourceIsReady(StoredObject claim, ClusterSnapshot snapshot) {
-        return source(claim)
+    private static boolean sourceIsReady(StoredObject claim, ControllerSnapshot snapshot) {
+        return sourceSnapshot(claim)
                 .map(name ->
                         snapshot.get(ResourceType.VOLUME_SNAPSHOTS, claim.key().namespace(), name)
                                 .map(found ->
@@ -137,13 +137,13 @@ final class VolumeController implements Controller {
                 .orElse(true);
     }
 
-    private Write volume(StoredObject claim, String name, StoredObject storageClass, Instant now) {
-        ObjectNode volume = Drafts.object("v1", "PersistentVolume", Namespace.NONE, name, now);
+    private Write createVolume(StoredObject claim, String name, StoredObject storageClass, Instant now) {
+        ObjectNode volume = ControllerWrites.newObject("v1", "PersistentVolume", Namespace.NONE, name, now);
         ObjectNode spec = volume.putObject("spec");
         spec.set("capacity", claim.content().at("spec", "resources", "requests").deepCopy());
         spec.set("accessModes", claim.content().at("spec", "accessModes").deepCopy());
-        String reclaim = storageClass.content().text("reclaimPolicy");
-        spec.put("persistentVolumeReclaimPolicy", reclaim.isEmpty() ? "Delete" : reclaim);
+        String reclaimPolicy = storageClass.content().text("reclaimPolicy");
+        spec.put("persistentVolumeReclaimPolicy", reclaimPolicy.isEmpty() ? "Delete" : reclaimPolicy);
         spec.put("storageClassName", storageClass.key().name());
         spec.put("volumeMode", "Filesystem");
         spec.putObject("claimRef")
@@ -158,7 +158,7 @@ final class VolumeController implements Controller {
                         "volumeHandle",
                         paths.claim(claim.key().namespace(), claim.key().name()).toString());
         volume.putObject("status").put("phase", "Bound");
-        return Drafts.create(ResourceType.VOLUMES, volume);
+        return ControllerWrites.create(ResourceType.VOLUMES, volume);
     }
 
     private static void bind(ObjectNode root, String volume, String className) {
@@ -169,7 +169,7 @@ final class VolumeController implements Controller {
         status.set("capacity", spec.path("resources").path("requests").deepCopy());
     }
 
-    private static void reclaim(StoredObject volume, ClusterSnapshot snapshot, Step.Builder step) {
+    private static void reclaim(StoredObject volume, ControllerSnapshot snapshot, ControllerResult.Builder result) {
         Namespace namespace = Namespace.of(volume.content().text("spec", "claimRef", "namespace"));
         String claim = volume.content().text("spec", "claimRef", "name");
         boolean claimed =
@@ -185,19 +185,19 @@ final class VolumeController implements Controller {
         String policy = volume.content().text("spec", "persistentVolumeReclaimPolicy");
         if (policy.equals("Delete") && !isProtected(namespace, claim, snapshot)) {
             if (snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim).isEmpty()) {
-                step.effect(new Effect.DropFolder(namespace, claim));
+                result.effect(new ControllerEffect.DeleteVolume(namespace, claim));
             }
-            step.write(Write.delete(volume.key(), volume.revision()));
+            result.write(Write.delete(volume.key(), volume.revision()));
         } else {
-            step.write(
-                    Drafts.change(
+            result.write(
+                    ControllerWrites.update(
                             volume, root -> root.withObject("/status").put("phase", "Released")));
         }
     }
 
     private static boolean isProtected(
-            Namespace namespace, String claim, ClusterSnapshot snapshot) {
-        return snapshot.in(ResourceType.VOLUME_GROUPS, namespace).stream()
+            Namespace namespace, String claim, ControllerSnapshot snapshot) {
+        return snapshot.listInNamespace(ResourceType.VOLUME_GROUPS, namespace).stream()
                 .flatMap(group -> group.content().items("spec", "claims").stream())
                 .anyMatch(name -> name.asText().equals(claim));
     }

@@ -12,18 +12,18 @@ public record VolumePaths(Path root) {
  * Returns a claim's directory, which may not exist.
  */
     public Path claim(Namespace namespace, String claim) {
-        return below("volumes", namespace, claim);
+        return resolve("volumes", namespace, claim);
     }
 
     /**
  * Returns a VolumeSnapshot's directory, which may not exist.
  */
     public Path snapshot(Namespace namespace, String snapshot) {
-        return below("snapshots", namespace, snapshot);
+        return resolve("snapshots", namespace, snapshot);
     }
 
-    private Path below(String folder, Namespace namespace, String name) {
-        Path base = root.resolve(folder);
+    private Path resolve(String directory, Namespace namespace, String name) {
+        Path base = root.resolve(directory);
         Path path = base.resolve(namespace.name()).resolve(name).normalize();
         if (!path.startsWith(base.resolve(namespace.name()))
                 || path.getNameCount() != base.getNameCount() + 2) {

@@ -25,26 +25,26 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
         List<JournalLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (int i = 0; i < text.size(); i++) {
-            String where = "line " + (i + 1) + ": ";
+            String prefix = "line " + (i + 1) + ": ";
             Optional<JournalLine> line = JournalLine.parse(text.get(i));
             if (line.isEmpty()) {
-                problems.add(where + "torn or corrupt: \"" + text.get(i) + "\"");
+                problems.add(prefix + "torn or corrupt: \"" + text.get(i) + "\"");
                 continue;
             }
             long expected = lines.isEmpty() ? 1 : lines.getLast().sequence() + 1;
             if (line.get().sequence() != expected) {
-                problems.add(where + "sequence is " + line.get().sequence() + ", not " + expected);
+                problems.add(prefix + "sequence is " + line.get().sequence() + ", not " + expected);
             }
             if (!lines.isEmpty() && line.get().epoch().compareTo(lines.getLast().epoch()) < 0) {
                 problems.add(
-                        where + "epoch decreases from " + lines.getLast().epoch() + " to " + line.get().epoch());
+                        prefix + "epoch decreases from " + lines.getLast().epoch() + " to " + line.get().epoch());
             }
             lines.add(line.get());
         }
         return new JournalCheck(lines, problems);
     }
 
-    public boolean isSound() {
+    public boolean isValid() {
         return problems.isEmpty();
     }
 
@@ -67,7 +67,7 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
     /**
  * Returns true if {@code earlier} is a prefix of this journal.
  */
-    public boolean continues(JournalCheck earlier) {
+    public boolean startsWith(JournalCheck earlier) {
         return lines.size() >= earlier.lines.size()
                 && lines.subList(0, earlier.lines.size()).equals(earlier.lines);
     }

@@ -17,14 +17,14 @@ import java.util.zip.CRC32C;
  * @param time the writer's clock, formatted as ISO 8601
  */
 public record JournalLine(long sequence, Epoch epoch, ClusterName cluster, Instant time) {
-    private static final int FIELDS = 5;
+    private static final int FIELD_COUNT = 5;
 
     /**
  * Parses a line, or returns empty if it is malformed or its checksum is wrong.
  */
     public static Optional<JournalLine> parse(String line) {
         String[] fields = line.split(" ", -1);
-        if (fields.length != FIELDS) {
+        if (fields.length != FIELD_COUNT) {
             return Optional.empty();
         }
         String text = line.substring(0, line.lastIndexOf(' '));

@@ -17,7 +17,7 @@ final class DelayLine {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
-    private int bytes;
+    private int bufferedBytes;
     private boolean closed;
 
     /**
@@ -26,11 +26,11 @@ final class DelayLine {
     void put(byte[] data, long dueNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (bytes > 0 && bytes + data.length > WINDOW_BYTES && !closed) {
+            while (bufferedBytes > 0 && bufferedBytes + data.length > WINDOW_BYTES && !closed) {
                 changed.await();
             }
             chunks.add(new Chunk(data, dueNanos));
-            bytes += data.length;
+            bufferedBytes += data.length;
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -45,14 +45,14 @@ final class DelayLine {
         try {
             while (!closed) {
                 Chunk first = chunks.peek();
-                long wait = first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
-                if (first != null && wait <= 0) {
+                long waitNanos = first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
+                if (first != null && waitNanos <= 0) {
                     chunks.remove();
-                    bytes -= first.data.length;
+                    bufferedBytes -= first.data.length;
                     changed.signalAll();
                     return first.data;
                 }
-                changed.await(wait, TimeUnit.NANOSECONDS);
+                changed.await(waitNanos, TimeUnit.NANOSECONDS);
             }
             return new byte[0];
         } finally {
@@ -68,7 +68,7 @@ final class DelayLine {
         try {
             closed = true;
             chunks.clear();
-            bytes = 0;
+            bufferedBytes = 0;
             changed.signalAll();
         } finally {
             lock.unlock();

@@ -4,49 +4,49 @@ import java.util.Optional;
 
 /**
  * The network faults injected for one cluster.
- * @param cut the partition mode, or empty if the cluster is connected
+ * @param partition the partition mode, or empty if the cluster is connected
  * @param frozen whether its processes are paused, so that traffic stalls
  * @param down whether its processes are killed, so that connections are refused
- * @param slowness the multiplier for its delays
+ * @param delayFactor the multiplier for its delays
  */
-record LinkFaults(Optional<CutMode> cut, boolean frozen, boolean down, double slowness) {
+record LinkFaults(Optional<PartitionMode> partition, boolean frozen, boolean down, double delayFactor) {
     static final LinkFaults NONE = new LinkFaults(Optional.empty(), false, false, 1);
 
-    LinkFaults withCut(Optional<CutMode> value) {
-        return new LinkFaults(value, frozen, down, slowness);
+    LinkFaults withPartition(Optional<PartitionMode> value) {
+        return new LinkFaults(value, frozen, down, delayFactor);
     }
 
     LinkFaults withFrozen(boolean value) {
-        return new LinkFaults(cut, value, down, slowness);
+        return new LinkFaults(partition, value, down, delayFactor);
     }
 
     LinkFaults withDown(boolean value) {
-        return new LinkFaults(cut, frozen, value, slowness);
+        return new LinkFaults(partition, frozen, value, delayFactor);
     }
 
-    LinkFaults withSlowness(double value) {
-        return new LinkFaults(cut, frozen, down, value);
+    LinkFaults withDelayFactor(double value) {
+        return new LinkFaults(partition, frozen, down, value);
     }
 
     boolean refuses() {
-        return down || cut.equals(Optional.of(CutMode.REFUSE));
+        return down || partition.equals(Optional.of(PartitionMode.REFUSE));
     }
 
-    boolean holds() {
-        return frozen || cut.equals(Optional.of(CutMode.HANG));
+    boolean stalls() {
+        return frozen || partition.equals(Optional.of(PartitionMode.HANG));
     }
 
     /**
  * Returns the state of a connection between two clusters. A partition does not affect traffic within one cluster.
  */
-    static Flow between(LinkFaults one, LinkFaults other, boolean sameEnd) {
-        if (sameEnd) {
-            return one.down ? Flow.RESET : one.frozen ? Flow.HELD : Flow.OPEN;
+    static Flow between(LinkFaults first, LinkFaults second, boolean sameCluster) {
+        if (sameCluster) {
+            return first.down ? Flow.RESET : first.frozen ? Flow.STALLED : Flow.OPEN;
         }
-        if (one.refuses() || other.refuses()) {
+        if (first.refuses() || second.refuses()) {
             return Flow.RESET;
         }
-        return one.holds() || other.holds() ? Flow.HELD : Flow.OPEN;
+        return first.stalls() || second.stalls() ? Flow.STALLED : Flow.OPEN;
     }
 
     /**
@@ -54,7 +54,7 @@ record LinkFaults(Optional<CutMode> cut, boolean frozen, boolean down, double sl
  */
     enum Flow {
         OPEN,
-        HELD,
+        STALLED,
         RESET
     }
 }

@@ -19,21 +19,21 @@ public final class RoundTripTable {
     private static final String RESOURCE = "round-trips.csv";
 
     private final Map<Pair, RoundTrip> pairs;
-    private final Set<Location> locations;
+    private final Set<CloudRegion> locations;
 
     /**
  * Builds a table. If a pair occurs twice, the later value wins.
  */
     public RoundTripTable(Iterable<RoundTrip> roundTrips) {
-        Map<Pair, RoundTrip> found = new TreeMap<>();
-        Set<Location> ends = new TreeSet<>();
+        Map<Pair, RoundTrip> byPair = new TreeMap<>();
+        Set<CloudRegion> regions = new TreeSet<>();
         for (RoundTrip roundTrip : roundTrips) {
-            found.put(Pair.of(roundTrip.from(), roundTrip.to()), roundTrip);
-            ends.add(roundTrip.from());
-            ends.add(roundTrip.to());
+            byPair.put(Pair.of(roundTrip.from(), roundTrip.to()), roundTrip);
+            regions.add(roundTrip.from());
+            regions.add(roundTrip.to());
         }
-        pairs = Map.copyOf(found);
-        locations = Set.copyOf(ends);
+        pairs = Map.copyOf(byPair);
+        locations = Set.copyOf(regions);
     }
 
     /**
@@ -58,11 +58,11 @@ public final class RoundTripTable {
     /**
  * Returns all regions in the table.
  */
-    public Set<Location> locations() {
+    public Set<CloudRegion> locations() {
         return locations;
     }
 
-    public Optional<RoundTrip> find(Location a, Location b) {
+    public Optional<RoundTrip> find(CloudRegion a, CloudRegion b) {
         return Optional.ofNullable(pairs.get(Pair.of(a, b)));
     }
 
@@ -70,7 +70,7 @@ public final class RoundTripTable {
  * Returns the round-trip time between two regions.
  * @throws IllegalArgumentException if the pair is not in the table
  */
-    public double millis(Location a, Location b) {
+    public double millis(CloudRegion a, CloudRegion b) {
         return find(a, b)
                 .orElseThrow(() ->
                         new IllegalArgumentException(
@@ -100,7 +100,7 @@ public final class RoundTripTable {
     /**
  * One row of the table.
  */
-    public record RoundTrip(Location from, Location to, double millis, Source source) {
+    public record RoundTrip(CloudRegion from, CloudRegion to, double millis, Source source) {
         static RoundTrip parse(String line) {
             String[] fields = line.split(",", -1);
             if (fields.length != 4) {
@@ -108,15 +108,15 @@ public final class RoundTripTable {
                         RESOURCE + ": \"" + line + "\" should be from,to,milliseconds,source");
             }
             return new RoundTrip(
-                    Location.parse(fields[0]),
-                    Location.parse(fields[1]),
+                    CloudRegion.parse(fields[0]),
+                    CloudRegion.parse(fields[1]),
                     Double.parseDouble(fields[2]),
                     fields[3].equals("measured") ? Source.MEASURED : Source.ESTIMATE);
         }
     }
 
-    private record Pair(Location low, Location high) implements Comparable<Pair> {
-        static Pair of(Location a, Location b) {
+    private record Pair(CloudRegion low, CloudRegion high) implements Comparable<Pair> {
+        static Pair of(CloudRegion a, CloudRegion b) {
             return a.compareTo(b) <= 0 ? new Pair(a, b) : new Pair(b, a);
         }
 

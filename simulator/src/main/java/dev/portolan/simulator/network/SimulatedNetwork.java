@@ -30,20 +30,20 @@ public final class SimulatedNetwork implements AutoCloseable {
  */
     public static final ClusterName CONTROL = new ClusterName("control");
 
-    private static final Logger log = LoggerFactory.getLogger(SimulatedNetwork.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SimulatedNetwork.class);
 
     private final RoundTripTable table;
-    private final List<LinkProxy> proxies = new CopyOnWriteArrayList<>();
+    private final List<ListenerProxy> proxies = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile NetworkState state;
 
     /**
- * @param control the region of the control cluster
+ * @param controlLocation the region of the control cluster
  */
-    public SimulatedNetwork(RoundTripTable table, Location control) {
+    public SimulatedNetwork(RoundTripTable table, CloudRegion controlLocation) {
         this.table = table;
-        this.state = NetworkState.EMPTY.with(CONTROL, control, "");
+        this.state = NetworkState.EMPTY.withSite(CONTROL, controlLocation, "");
     }
 
     /**
@@ -51,26 +51,26 @@ public final class SimulatedNetwork implements AutoCloseable {
  * @param prefix the first three octets of its addresses, such as {@code 127.20.1}
  * @throws IllegalArgumentException if the table lacks the round-trip time to another cluster
  */
-    public void join(ClusterName end, Location location, String prefix) {
-        state.ends().values().forEach(other -> table.millis(location, other.location()));
-        change(before -> before.with(end, location, prefix));
+    public void join(ClusterName cluster, CloudRegion location, String prefix) {
+        state.sites().values().forEach(other -> table.millis(location, other.location()));
+        updateState(before -> before.withSite(cluster, location, prefix));
     }
 
     /**
  * Starts a proxy in front of a listener.
- * @param end the cluster that owns the listener
+ * @param cluster the cluster that owns the listener
  * @param listen the address that clients connect to; port 0 selects an ephemeral port
  * @param backend the listener's real address
  * @return the proxy's bound address
  */
     public InetSocketAddress expose(
-            ClusterName end, InetSocketAddress listen, InetSocketAddress backend) {
-        var proxy = new LinkProxy(this, end, listen, backend);
+            ClusterName cluster, InetSocketAddress listen, InetSocketAddress backend) {
+        var proxy = new ListenerProxy(this, cluster, listen, backend);
         try {
             proxy.open();
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot listen on " + listen + " for " + end + ": " + e.getMessage(), e);
+                    "cannot listen on " + listen + " for " + cluster + ": " + e.getMessage(), e);
         }
         proxies.add(proxy);
         return proxy.address();
@@ -81,11 +81,11 @@ public final class SimulatedNetwork implements AutoCloseable {
  */
     public void withdraw(InetSocketAddress listen) {
         proxies.removeIf(proxy -> {
-            boolean meant = proxy.address().equals(listen);
-            if (meant) {
+            boolean matches = proxy.address().equals(listen);
+            if (matches) {
                 proxy.close();
             }
-            return meant;
+            return matches;
         });
     }
 
@@ -96,76 +96,76 @@ public final class SimulatedNetwork implements AutoCloseable {
         if (!(millis >= 0)) {
             throw new IllegalArgumentException("the round-trip time must not be negative: " + millis);
         }
-        known(a);
-        known(b);
-        log.info("event=network_round_trip a={} b={} millis={}", a, b, millis);
-        change(before -> before.withRoundTrip(a, b, millis));
+        requireSite(a);
+        requireSite(b);
+        LOG.info("event=network_round_trip a={} b={} millis={}", a, b, millis);
+        updateState(before -> before.withRoundTrip(a, b, millis));
     }
 
     /**
  * Returns the current round-trip time between two clusters, ignoring faults.
  */
-    public double roundTrip(ClusterName a, ClusterName b) {
+    public double roundTripMillis(ClusterName a, ClusterName b) {
         if (a.equals(b)) {
             return 0;
         }
-        NetworkState now = state;
-        return now.roundTrip(a, b)
-                .orElseGet(() -> table.millis(known(a).location(), known(b).location()));
+        NetworkState current = state;
+        return current.roundTripMillis(a, b)
+                .orElseGet(() -> table.millis(requireSite(a).location(), requireSite(b).location()));
     }
 
     /**
  * Partitions a cluster from all others.
  */
-    public void cut(ClusterName end, CutMode mode) {
-        fault(end, "cut-" + mode, faults -> faults.withCut(Optional.of(mode)));
+    public void partition(ClusterName cluster, PartitionMode mode) {
+        updateFaults(cluster, "cut-" + mode, faults -> faults.withPartition(Optional.of(mode)));
     }
 
     /**
  * Multiplies the delays to and from a cluster.
  */
-    public void slow(ClusterName end, double factor) {
+    public void scaleDelay(ClusterName cluster, double factor) {
         if (!(factor >= 0)) {
             throw new IllegalArgumentException("the delay factor must not be negative: " + factor);
         }
-        fault(end, "slow-" + factor, faults -> faults.withSlowness(factor));
+        updateFaults(cluster, "slow-" + factor, faults -> faults.withDelayFactor(factor));
     }
 
     /**
  * Ends a cluster's partition and resets its delay factor. Stalled bytes are then delivered.
  */
-    public void restore(ClusterName end) {
-        fault(end, "restored", faults -> faults.withCut(Optional.empty()).withSlowness(1));
+    public void heal(ClusterName cluster) {
+        updateFaults(cluster, "restored", faults -> faults.withPartition(Optional.empty()).withDelayFactor(1));
     }
 
     /**
  * Stalls or releases a cluster's traffic, to simulate paused processes.
  */
-    public void freeze(ClusterName end, boolean frozen) {
-        fault(end, frozen ? "frozen" : "thawed", faults -> faults.withFrozen(frozen));
+    public void setFrozen(ClusterName cluster, boolean frozen) {
+        updateFaults(cluster, frozen ? "frozen" : "thawed", faults -> faults.withFrozen(frozen));
     }
 
     /**
  * Refuses or accepts a cluster's connections, to simulate killed processes.
  */
-    public void takeDown(ClusterName end, boolean down) {
-        fault(end, down ? "down" : "up", faults -> faults.withDown(down));
+    public void setDown(ClusterName cluster, boolean down) {
+        updateFaults(cluster, down ? "down" : "up", faults -> faults.withDown(down));
     }
 
     @Override
     public void close() {
-        proxies.forEach(LinkProxy::close);
+        proxies.forEach(ListenerProxy::close);
         proxies.clear();
     }
 
     /**
  * Returns the cluster whose range contains the address, or {@link #CONTROL}.
  */
-    ClusterName endOf(InetAddress address) {
+    ClusterName clusterOf(InetAddress address) {
         String text = address.getHostAddress();
         String prefix = text.substring(0, Math.max(0, text.lastIndexOf('.')));
-        return state.ends().entrySet().stream()
-                .filter(end -> end.getValue().prefix().equals(prefix))
+        return state.sites().entrySet().stream()
+                .filter(cluster -> cluster.getValue().prefix().equals(prefix))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(CONTROL);
@@ -174,17 +174,17 @@ public final class SimulatedNetwork implements AutoCloseable {
     /**
  * Returns half the round-trip time, scaled by both clusters' delay factors.
  */
-    Duration delay(ClusterName a, ClusterName b) {
-        double slowness = known(a).faults().slowness() * known(b).faults().slowness();
-        return Duration.ofNanos((long) (roundTrip(a, b) / 2 * slowness * 1e6));
+    Duration oneWayDelay(ClusterName a, ClusterName b) {
+        double delayFactor = requireSite(a).faults().delayFactor() * requireSite(b).faults().delayFactor();
+        return Duration.ofNanos((long) (roundTripMillis(a, b) / 2 * delayFactor * 1e6));
     }
 
     LinkFaults.Flow flow(ClusterName a, ClusterName b) {
-        return LinkFaults.between(known(a).faults(), known(b).faults(), a.equals(b));
+        return LinkFaults.between(requireSite(a).faults(), requireSite(b).faults(), a.equals(b));
     }
 
-    boolean refuses(ClusterName end) {
-        return known(end).faults().refuses();
+    boolean refuses(ClusterName cluster) {
+        return requireSite(cluster).faults().refuses();
     }
 
     /**
@@ -192,10 +192,10 @@ public final class SimulatedNetwork implements AutoCloseable {
  */
     boolean awaitOpen(ClusterName a, ClusterName b) throws InterruptedException {
         LinkFaults.Flow flow = flow(a, b);
-        if (flow == LinkFaults.Flow.HELD) {
+        if (flow == LinkFaults.Flow.STALLED) {
             lock.lockInterruptibly();
             try {
-                for (flow = flow(a, b); flow == LinkFaults.Flow.HELD; flow = flow(a, b)) {
+                for (flow = flow(a, b); flow == LinkFaults.Flow.STALLED; flow = flow(a, b)) {
                     changed.await();
                 }
             } finally {
@@ -205,23 +205,23 @@ public final class SimulatedNetwork implements AutoCloseable {
         return flow == LinkFaults.Flow.OPEN;
     }
 
-    private void fault(ClusterName end, String what, UnaryOperator<LinkFaults> fault) {
-        known(end);
-        log.info("event=network_fault cluster={} fault={}", end, what);
-        change(before -> before.withFaults(end, fault));
-        proxies.forEach(LinkProxy::reconsider);
+    private void updateFaults(ClusterName cluster, String description, UnaryOperator<LinkFaults> fault) {
+        requireSite(cluster);
+        LOG.info("event=network_fault cluster={} fault={}", cluster, description);
+        updateState(before -> before.withFaults(cluster, fault));
+        proxies.forEach(ListenerProxy::applyFaults);
     }
 
-    private NetworkState.End known(ClusterName end) {
-        NetworkState.End found = state.ends().get(end);
-        if (found == null) {
+    private NetworkState.Site requireSite(ClusterName cluster) {
+        NetworkState.Site site = state.sites().get(cluster);
+        if (site == null) {
             throw new IllegalArgumentException(
-                    "cluster " + end + " is not in this network; known clusters: " + state.ends().keySet());
+                    "cluster " + cluster + " is not in this network; known clusters: " + state.sites().keySet());
         }
-        return found;
+        return site;
     }
 
-    private void change(UnaryOperator<NetworkState> change) {
+    private void updateState(UnaryOperator<NetworkState> change) {
         lock.lock();
         try {
             state = change.apply(state);
@@ -235,21 +235,21 @@ public final class SimulatedNetwork implements AutoCloseable {
  * The immutable configuration of the network: clusters, their faults, and round-trip overrides.
  */
     private record NetworkState(
-            Map<ClusterName, End> ends, Map<ClusterName, Map<ClusterName, Double>> roundTrips) {
+            Map<ClusterName, Site> sites, Map<ClusterName, Map<ClusterName, Double>> roundTrips) {
         static final NetworkState EMPTY = new NetworkState(Map.of(), Map.of());
 
-        record End(Location location, String prefix, LinkFaults faults) {}
+        record Site(CloudRegion location, String prefix, LinkFaults faults) {}
 
-        NetworkState with(ClusterName end, Location location, String prefix) {
-            Map<ClusterName, End> more = new HashMap<>(ends);
-            more.put(end, new End(location, prefix, LinkFaults.NONE));
-            return new NetworkState(Map.copyOf(more), roundTrips);
+        NetworkState withSite(ClusterName cluster, CloudRegion location, String prefix) {
+            Map<ClusterName, Site> updated = new HashMap<>(sites);
+            updated.put(cluster, new Site(location, prefix, LinkFaults.NONE));
+            return new NetworkState(Map.copyOf(updated), roundTrips);
         }
 
-        NetworkState withFaults(ClusterName end, UnaryOperator<LinkFaults> fault) {
-            Map<ClusterName, End> changed = new HashMap<>(ends);
+        NetworkState withFaults(ClusterName cluster, UnaryOperator<LinkFaults> fault) {
+            Map<ClusterName, Site> changed = new HashMap<>(sites);
             changed.computeIfPresent(
-                    end, (name, was) -> new End(was.location, was.prefix, fault.apply(was.faults)));
+                    cluster, (name, site) -> new Site(site.location, site.prefix, fault.apply(site.faults)));
             return new NetworkState(Map.copyOf(changed), roundTrips);
         }
 
@@ -257,17 +257,17 @@ public final class SimulatedNetwork implements AutoCloseable {
             Map<ClusterName, Map<ClusterName, Double>> changed = new HashMap<>(roundTrips);
             changed.merge(a, Map.of(b, millis), NetworkState::merged);
             changed.merge(b, Map.of(a, millis), NetworkState::merged);
-            return new NetworkState(ends, Map.copyOf(changed));
+            return new NetworkState(sites, Map.copyOf(changed));
         }
 
-        Optional<Double> roundTrip(ClusterName a, ClusterName b) {
+        Optional<Double> roundTripMillis(ClusterName a, ClusterName b) {
             return Optional.ofNullable(roundTrips.getOrDefault(a, Map.of()).get(b));
         }
 
         private static Map<ClusterName, Double> merged(
-                Map<ClusterName, Double> old, Map<ClusterName, Double> more) {
+                Map<ClusterName, Double> old, Map<ClusterName, Double> overrides) {
             Map<ClusterName, Double> all = new HashMap<>(old);
-            all.putAll(more);
+            all.putAll(overrides);
             return Map.copyOf(all);
         }
     }

@@ -14,7 +14,7 @@ class DelayLineTest {
     private final DelayLine line = new DelayLine();
 
     @Test
-    void bytesComeOutInTheirOrderEvenIfALaterOneIsDueFirst() throws InterruptedException {
+    void preservesOrderEvenIfALaterChunkIsDueFirst() throws InterruptedException {
         long now = System.nanoTime();
         line.put(new byte[] {1}, now + TimeUnit.MILLISECONDS.toNanos(30));
         line.put(new byte[] {2}, now);
@@ -28,26 +28,26 @@ class DelayLineTest {
     void aWriterWaitsWhileTheWindowIsFull() throws InterruptedException {
         long now = System.nanoTime();
         line.put(new byte[DelayLine.WINDOW_BYTES], now);
-        var entered = new CountDownLatch(1);
+        var queued = new CountDownLatch(1);
         Thread writer =
                 Thread.ofVirtual()
                         .start(() -> {
                             try {
                                 line.put(new byte[] {2}, now);
-                                entered.countDown();
+                                queued.countDown();
                             } catch (InterruptedException e) {
                                 throw new AssertionError(e);
                             }
                         });
-        assertThat(entered.await(50, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(queued.await(50, TimeUnit.MILLISECONDS)).isFalse();
         assertThat(line.take()).hasSize(DelayLine.WINDOW_BYTES);
-        assertThat(entered.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(queued.await(10, TimeUnit.SECONDS)).isTrue();
         writer.join();
         assertThat(line.take()).containsExactly(2);
     }
 
     @Test
-    void closingLetsAReaderGo() throws InterruptedException {
+    void closeUnblocksTheReader() throws InterruptedException {
         Thread reader =
                 Thread.ofVirtual()
                         .start(() -> {

@@ -21,9 +21,9 @@ class LinkFaultsTest {
         "REFUSE,   true,  false, RESET, STALLED",
         "HANG,     false, true,  RESET, RESET",
     })
-    void oneEndsFaultDecidesWhatItsConnectionsDo(
-            CutMode cut, boolean frozen, boolean down, Flow toOthers, Flow toItself) {
-        var faults = new LinkFaults(Optional.ofNullable(cut), frozen, down, 1);
+    void faultsOfEitherClusterDetermineTheFlow(
+            PartitionMode partition, boolean frozen, boolean down, Flow toOthers, Flow toItself) {
+        var faults = new LinkFaults(Optional.ofNullable(partition), frozen, down, 1);
         assertThat(LinkFaults.between(faults, LinkFaults.NONE, false)).isEqualTo(toOthers);
         assertThat(LinkFaults.between(LinkFaults.NONE, faults, false)).isEqualTo(toOthers);
         assertThat(LinkFaults.between(faults, faults, true)).isEqualTo(toItself);

@@ -60,26 +60,26 @@ final class RoundTripDerivation {
                     "gcp", "gcp-fantoch.csv",
                     "azure", "azure-public-regions-matrix.csv");
 
-    private final Map<String, Double> measured = new HashMap<>();
-    private final Map<Location, String> metros = new HashMap<>();
-    private final List<Location> listed = new ArrayList<>();
+    private final Map<String, Double> measuredMillis = new HashMap<>();
+    private final Map<CloudRegion, String> metros = new HashMap<>();
+    private final List<CloudRegion> tableRegions = new ArrayList<>();
 
-    RoundTripDerivation(Path folder) throws IOException {
+    RoundTripDerivation(Path directory) throws IOException {
         for (Map.Entry<String, String> file : FILES.entrySet()) {
-            for (String line : Files.readAllLines(folder.resolve(file.getValue()))) {
+            for (String line : Files.readAllLines(directory.resolve(file.getValue()))) {
                 String[] fields = line.split(",", -1);
                 if (!fields[0].equals("from")) {
-                    measured.put(
-                            direction(
-                                    new Location(file.getKey(), fields[0].toLowerCase(Locale.ROOT)),
-                                    new Location(
+                    measuredMillis.put(
+                            pairKey(
+                                    new CloudRegion(file.getKey(), fields[0].toLowerCase(Locale.ROOT)),
+                                    new CloudRegion(
                                             file.getKey(), fields[1].toLowerCase(Locale.ROOT))),
                             Double.valueOf(fields[2]));
                 }
             }
         }
         METROS.lines().forEach(this::readMetro);
-        listed.sort(null);
+        tableRegions.sort(null);
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -101,28 +101,28 @@ final class RoundTripDerivation {
 
     List<RoundTrip> derive() {
         List<RoundTrip> table = new ArrayList<>();
-        for (int from = 0; from < listed.size(); from++) {
-            for (int to = from; to < listed.size(); to++) {
-                table.add(derive(listed.get(from), listed.get(to)));
+        for (int from = 0; from < tableRegions.size(); from++) {
+            for (int to = from; to < tableRegions.size(); to++) {
+                table.add(derive(tableRegions.get(from), tableRegions.get(to)));
             }
         }
         return table;
     }
 
-    private RoundTrip derive(Location from, Location to) {
-        OptionalDouble own = published(from, to);
-        if (own.isPresent()) {
-            return new RoundTrip(from, to, own.getAsDouble(), Source.MEASURED);
+    private RoundTrip derive(CloudRegion from, CloudRegion to) {
+        OptionalDouble direct = published(from, to);
+        if (direct.isPresent()) {
+            return new RoundTrip(from, to, direct.getAsDouble(), Source.MEASURED);
         }
-        double[] others =
+        double[] comparable =
                 Stream.of("aws", "azure", "gcp")
                         .flatMapToDouble(provider -> between(provider, metro(from), metro(to)))
                         .sorted()
                         .toArray();
-        if (others.length == 0) {
+        if (comparable.length == 0) {
             throw new IllegalStateException("no measurement from which to estimate " + from + " to " + to);
         }
-        double median = (others[(others.length - 1) / 2] + others[others.length / 2]) / 2;
+        double median = (comparable[(comparable.length - 1) / 2] + comparable[comparable.length / 2]) / 2;
         double peering = from.provider().equals(to.provider()) ? 0 : PEERING_MILLIS;
         return new RoundTrip(from, to, median + peering, Source.ESTIMATE);
     }
@@ -136,35 +136,35 @@ final class RoundTripDerivation {
                 .mapToDouble(OptionalDouble::getAsDouble);
     }
 
-    private Stream<Location> region(String provider, String metro) {
+    private Stream<CloudRegion> region(String provider, String metro) {
         return metros.keySet().stream()
                 .filter(location -> location.provider().equals(provider))
                 .filter(location -> metro(location).equals(metro));
     }
 
-    private OptionalDouble published(Location from, Location to) {
-        Double there = measured.get(direction(from, to));
-        Double back = measured.get(direction(to, from));
-        boolean known = there != null && back != null && there > 0;
-        return known ? OptionalDouble.of((there + back) / 2) : OptionalDouble.empty();
+    private OptionalDouble published(CloudRegion from, CloudRegion to) {
+        Double forward = measuredMillis.get(pairKey(from, to));
+        Double reverse = measuredMillis.get(pairKey(to, from));
+        boolean known = forward != null && reverse != null && forward > 0;
+        return known ? OptionalDouble.of((forward + reverse) / 2) : OptionalDouble.empty();
     }
 
-    private String metro(Location location) {
+    private String metro(CloudRegion location) {
         return metros.get(location);
     }
 
     private void readMetro(String line) {
         String[] words = line.split("\\s+");
         for (int i = 1; i < words.length; i++) {
-            Location location = Location.parse(words[i].replace("*", ""));
+            CloudRegion location = CloudRegion.parse(words[i].replace("*", ""));
             metros.put(location, words[0]);
             if (words[i].endsWith("*")) {
-                listed.add(location);
+                tableRegions.add(location);
             }
         }
     }
 
-    private static String direction(Location from, Location to) {
+    private static String pairKey(CloudRegion from, CloudRegion to) {
         return from + ">" + to;
     }
 }

@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 class RoundTripTableTest {
-    private static final Location FRANKFURT = Location.parse("aws/eu-central-1");
-    private static final Location LONDON = Location.parse("gcp/europe-west2");
+    private static final CloudRegion FRANKFURT = CloudRegion.parse("aws/eu-central-1");
+    private static final CloudRegion LONDON = CloudRegion.parse("gcp/europe-west2");
     private final RoundTripTable table = RoundTripTable.ofCloudRegions();
 
     @Test
-    void knowsEveryPairOfItsRegions() {
+    void hasSymmetricValueForEveryPairOfRegions() {
         assertThat(table.locations()).hasSize(20);
-        for (Location from : table.locations()) {
-            for (Location to : table.locations()) {
+        for (CloudRegion from : table.locations()) {
+            for (CloudRegion to : table.locations()) {
                 assertThat(table.millis(from, to)).isEqualTo(table.millis(to, from)).isPositive();
             }
         }
@@ -34,34 +34,34 @@ class RoundTripTableTest {
     @Test
     void marksRoundTripsBetweenCloudsAsEstimates() {
         assertThat(table.find(FRANKFURT, LONDON).orElseThrow().source()).isEqualTo(Source.ESTIMATE);
-        assertThat(table.find(FRANKFURT, Location.parse("aws/us-west-2")).orElseThrow().source())
+        assertThat(table.find(FRANKFURT, CloudRegion.parse("aws/us-west-2")).orElseThrow().source())
                 .isEqualTo(Source.MEASURED);
     }
 
     @Test
-    void namesTheRegionsThatItKnowsWhenOneIsUnknown() {
-        assertThatThrownBy(() -> table.millis(FRANKFURT, Location.parse("aws/moon-1")))
+    void errorForUnknownRegionListsKnownRegions() {
+        assertThatThrownBy(() -> table.millis(FRANKFURT, CloudRegion.parse("aws/moon-1")))
                 .hasMessageContaining("aws/moon-1")
                 .hasMessageContaining("gcp/europe-west2");
     }
 
     @Test
-    void isWhatTheRuleDerivesFromThePublishedFigures() throws IOException {
-        Optional<Path> folder = publishedFigures();
+    void bundledTableMatchesDerivationFromPublishedMeasurements() throws IOException {
+        Optional<Path> directory = findMeasurementsDirectory();
         Assumptions.assumeTrue(
-                folder.isPresent(), "shared/data/latency is absent: the table is not re-derived");
+                directory.isPresent(), "shared/data/latency is absent: the table is not re-derived");
         try (var resource = RoundTripTable.class.getResourceAsStream("round-trips.csv")) {
             String checkedIn =
                     new String(
                             Objects.requireNonNull(resource).readAllBytes(),
                             StandardCharsets.UTF_8);
-            assertThat(checkedIn).isEqualTo(new RoundTripDerivation(folder.get()).render());
+            assertThat(checkedIn).isEqualTo(new RoundTripDerivation(directory.get()).render());
         }
     }
 
-    private static Optional<Path> publishedFigures() {
+    private static Optional<Path> findMeasurementsDirectory() {
         return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-                .map(folder -> folder.resolve("shared/data/latency"))
+                .map(directory -> directory.resolve("shared/data/latency"))
                 .filter(Files::isDirectory)
                 .findFirst();
     }

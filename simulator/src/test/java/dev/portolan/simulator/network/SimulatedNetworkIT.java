@@ -31,109 +31,109 @@ import java.util.Random;
 class SimulatedNetworkIT {
     private static final ClusterName FRANKFURT = new ClusterName("frankfurt");
     private static final ClusterName OREGON = new ClusterName("oregon");
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private SimulatedNetwork network;
-    private ServerSocket echo;
+    private ServerSocket echoServer;
     private InetSocketAddress oregon;
 
     @BeforeEach
     void start() throws IOException {
         network =
                 new SimulatedNetwork(
-                        RoundTripTable.ofCloudRegions(), Location.parse("azure/westeurope"));
-        network.join(FRANKFURT, Location.parse("aws/eu-central-1"), "127.50.1");
-        network.join(OREGON, Location.parse("aws/us-west-2"), "127.50.2");
-        echo = new ServerSocket(0, 50, InetAddress.getByName("127.50.2.1"));
+                        RoundTripTable.ofCloudRegions(), CloudRegion.parse("azure/westeurope"));
+        network.join(FRANKFURT, CloudRegion.parse("aws/eu-central-1"), "127.50.1");
+        network.join(OREGON, CloudRegion.parse("aws/us-west-2"), "127.50.2");
+        echoServer = new ServerSocket(0, 50, InetAddress.getByName("127.50.2.1"));
         Thread.ofVirtual().start(this::serve);
         oregon =
                 network.expose(
                         OREGON,
                         new InetSocketAddress("127.50.2.1", 0),
-                        new InetSocketAddress("127.50.2.1", echo.getLocalPort()));
+                        new InetSocketAddress("127.50.2.1", echoServer.getLocalPort()));
     }
 
     @AfterEach
     void stop() throws IOException {
         network.close();
-        echo.close();
+        echoServer.close();
     }
 
     @Test
-    void theSourceAddressDecidesHowLongARoundTripTakes() throws IOException {
-        assertThat(network.roundTrip(FRANKFURT, OREGON)).isEqualTo(157.6, within(0.1));
-        assertThat(roundTrip("127.50.1.1")).isBetween(157.6, 400.0);
-        assertThat(roundTrip("127.50.2.1")).isLessThan(150.0);
-        double control = network.roundTrip(SimulatedNetwork.CONTROL, OREGON);
-        assertThat(roundTrip("127.0.0.1")).isBetween(control, control + 250);
+    void sourceAddressDeterminesRoundTripTime() throws IOException {
+        assertThat(network.roundTripMillis(FRANKFURT, OREGON)).isEqualTo(157.6, within(0.1));
+        assertThat(measureRoundTripMillis("127.50.1.1")).isBetween(157.6, 400.0);
+        assertThat(measureRoundTripMillis("127.50.2.1")).isLessThan(150.0);
+        double controlMillis = network.roundTripMillis(SimulatedNetwork.CONTROL, OREGON);
+        assertThat(measureRoundTripMillis("127.0.0.1")).isBetween(controlMillis, controlMillis + 250);
     }
 
     @Test
-    void anAddressCanBeListenedOnAgainAtOnce() throws IOException {
-        var backend = new InetSocketAddress("127.50.2.1", echo.getLocalPort());
+    void addressCanBeReboundImmediately() throws IOException {
+        var backend = new InetSocketAddress("127.50.2.1", echoServer.getLocalPort());
         for (int i = 0; i < 300; i++) {
             network.withdraw(oregon);
             assertThat(network.expose(OREGON, oregon, backend)).isEqualTo(oregon);
-            network.takeDown(OREGON, true);
-            network.takeDown(OREGON, false);
+            network.setDown(OREGON, true);
+            network.setDown(OREGON, false);
         }
-        assertThat(roundTrip("127.50.2.1")).isLessThan(150.0);
+        assertThat(measureRoundTripMillis("127.50.2.1")).isLessThan(150.0);
     }
 
     @Test
-    void aChangedRoundTripAndASlownessCountForConnectionsThatAreOpen() throws IOException {
+    void delayChangesApplyToOpenConnections() throws IOException {
         try (Socket socket = connect("127.50.1.1")) {
-            assertThat(roundTrip(socket)).isGreaterThan(150);
+            assertThat(measureRoundTripMillis(socket)).isGreaterThan(150);
             network.setRoundTrip(FRANKFURT, OREGON, 20);
-            assertThat(roundTrip(socket)).isBetween(20.0, 150.0);
-            network.slow(OREGON, 10);
-            assertThat(roundTrip(socket)).isBetween(200.0, 450.0);
-            network.restore(OREGON);
-            assertThat(roundTrip(socket)).isBetween(20.0, 150.0);
+            assertThat(measureRoundTripMillis(socket)).isBetween(20.0, 150.0);
+            network.scaleDelay(OREGON, 10);
+            assertThat(measureRoundTripMillis(socket)).isBetween(200.0, 450.0);
+            network.heal(OREGON);
+            assertThat(measureRoundTripMillis(socket)).isBetween(20.0, 150.0);
         }
     }
 
     @Test
-    void aHangingCutHoldsTheBytesAndLetsThemGoWhenItIsMended() throws IOException {
+    void hangingPartitionStallsBytesUntilHealed() throws IOException {
         network.setRoundTrip(FRANKFURT, OREGON, 2);
         try (Socket socket = connect("127.50.1.1")) {
-            roundTrip(socket);
-            network.cut(OREGON, CutMode.HANG);
+            measureRoundTripMillis(socket);
+            network.partition(OREGON, PartitionMode.HANG);
             socket.getOutputStream().write(7);
             socket.setSoTimeout(200);
             assertThatThrownBy(() -> socket.getInputStream().read())
                     .isInstanceOf(SocketTimeoutException.class);
-            network.restore(OREGON);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            network.heal(OREGON);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             assertThat(socket.getInputStream().read()).isEqualTo(7);
         }
     }
 
     @Test
-    void aRefusingCutResetsConnectionsAndRefusesNewOnesUntilItIsMended() throws IOException {
+    void refusingPartitionResetsAndRefusesConnectionsUntilHealed() throws IOException {
         network.setRoundTrip(FRANKFURT, OREGON, 2);
         try (Socket socket = connect("127.50.1.1")) {
-            roundTrip(socket);
-            network.cut(OREGON, CutMode.REFUSE);
+            measureRoundTripMillis(socket);
+            network.partition(OREGON, PartitionMode.REFUSE);
             assertThatThrownBy(() -> socket.getInputStream().read())
                     .isInstanceOf(SocketException.class);
         }
         assertThatThrownBy(() -> connect("127.50.1.1").close())
                 .isInstanceOf(ConnectException.class);
-        network.restore(OREGON);
-        assertThat(roundTrip("127.50.1.1")).isLessThan(150);
+        network.heal(OREGON);
+        assertThat(measureRoundTripMillis("127.50.1.1")).isLessThan(150);
     }
 
     @Test
-    void aCutOfTheClientsEndCountsAsWell() throws IOException {
-        network.cut(FRANKFURT, CutMode.REFUSE);
-        assertThatThrownBy(() -> roundTrip("127.50.1.1")).isInstanceOf(IOException.class);
+    void partitionAlsoBlocksOutgoingConnections() throws IOException {
+        network.partition(FRANKFURT, PartitionMode.REFUSE);
+        assertThatThrownBy(() -> measureRoundTripMillis("127.50.1.1")).isInstanceOf(IOException.class);
         network.setRoundTrip(SimulatedNetwork.CONTROL, OREGON, 2);
-        assertThat(roundTrip("127.0.0.1")).isLessThan(150);
+        assertThat(measureRoundTripMillis("127.0.0.1")).isLessThan(150);
     }
 
     @Test
-    void aStreamArrivesWholeAndInOrderWithManyBytesOnTheWay() throws IOException {
+    void largeStreamArrivesCompleteAndInOrder() throws IOException {
         network.setRoundTrip(FRANKFURT, OREGON, 60);
         byte[] sent = new byte[8 << 20];
         new Random(42).nextBytes(sent);
@@ -154,44 +154,44 @@ class SimulatedNetworkIT {
         }
     }
 
-    private double roundTrip(String source) throws IOException {
+    private double measureRoundTripMillis(String source) throws IOException {
         try (Socket socket = connect(source)) {
-            return roundTrip(socket);
+            return measureRoundTripMillis(socket);
         }
     }
 
     /**
  * Returns the minimum of five measurements, because the machine may be busy.
  */
-    private static double roundTrip(Socket socket) throws IOException {
-        double best = Double.MAX_VALUE;
+    private static double measureRoundTripMillis(Socket socket) throws IOException {
+        double minMillis = Double.MAX_VALUE;
         for (int i = 0; i < 5; i++) {
             long start = System.nanoTime();
             socket.getOutputStream().write(i);
-            int answer = new DataInputStream(socket.getInputStream()).readUnsignedByte();
-            assertThat(answer).isEqualTo(i);
-            best = Math.min(best, (System.nanoTime() - start) / 1e6);
+            int echoed = new DataInputStream(socket.getInputStream()).readUnsignedByte();
+            assertThat(echoed).isEqualTo(i);
+            minMillis = Math.min(minMillis, (System.nanoTime() - start) / 1e6);
         }
-        return best;
+        return minMillis;
     }
 
     private Socket connect(String source) throws IOException {
         Socket socket = new Socket();
         socket.bind(new InetSocketAddress(InetAddress.getByName(source), 0));
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
-        socket.connect(oregon, PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.connect(oregon, TIMEOUT_MILLIS);
         return socket;
     }
 
     private void serve() {
-        while (!echo.isClosed()) {
+        while (!echoServer.isClosed()) {
             try {
-                Socket socket = echo.accept();
+                Socket socket = echoServer.accept();
                 socket.setTcpNoDelay(true);
                 Thread.ofVirtual().start(() -> echo(socket));
             } catch (IOException e) {
-                if (!echo.isClosed()) {
+                if (!echoServer.isClosed()) {
                     throw new UncheckedIOException(e);
                 }
             }

@@ -3,7 +3,7 @@ package dev.portolan.api.kube.discovery;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 
@@ -22,7 +22,7 @@ final class AggregatedDiscovery {
  */
     static ObjectNode document(KindRegistry kinds, boolean core, String version) {
         ObjectNode document =
-                Rendering.typed("apidiscovery.k8s.io/" + version, "APIGroupDiscoveryList");
+                ResponseJson.newTypedObject("apidiscovery.k8s.io/" + version, "APIGroupDiscoveryList");
         ArrayNode items = document.putArray("items");
         for (String group : kinds.groups()) {
             if (group.isEmpty() == core) {
@@ -33,7 +33,7 @@ final class AggregatedDiscovery {
     }
 
     private static ObjectNode group(KindRegistry kinds, String group) {
-        ObjectNode item = Rendering.object();
+        ObjectNode item = ResponseJson.newObject();
         ObjectNode metadata = item.putObject("metadata");
         if (!group.isEmpty()) {
             metadata.put("name", group);
@@ -50,42 +50,42 @@ final class AggregatedDiscovery {
     }
 
     private static ObjectNode resource(ServedKind kind) {
-        ObjectNode resource = Rendering.object().put("resource", kind.plural());
+        ObjectNode resource = ResponseJson.newObject().put("resource", kind.plural());
         resource.set("responseKind", responseKind(kind.group(), kind.version(), kind.kind()));
         resource.put("scope", kind.namespaced() ? "Namespaced" : "Cluster");
         resource.put("singularResource", kind.names().singular());
-        addAll(resource.putArray("verbs"), Verbs.of(kind));
+        addAll(resource.putArray("verbs"), DiscoveryVerbs.of(kind));
         if (!kind.names().shortNames().isEmpty()) {
             addAll(resource.putArray("shortNames"), kind.names().shortNames());
         }
         if (!kind.names().categories().isEmpty()) {
             addAll(resource.putArray("categories"), kind.names().categories());
         }
-        ArrayNode parts = Rendering.object().arrayNode();
+        ArrayNode subresources = ResponseJson.newObject().arrayNode();
         if (kind.scale().isPresent()) {
-            parts.add(part("scale", responseKind("autoscaling", "v1", "Scale")));
+            subresources.add(subresource("scale", responseKind("autoscaling", "v1", "Scale")));
         }
         if (kind.hasStatus()) {
-            parts.add(part("status", responseKind(kind.group(), kind.version(), kind.kind())));
+            subresources.add(subresource("status", responseKind(kind.group(), kind.version(), kind.kind())));
         }
-        if (!parts.isEmpty()) {
-            resource.set("subresources", parts);
+        if (!subresources.isEmpty()) {
+            resource.set("subresources", subresources);
         }
         return resource;
     }
 
-    private static ObjectNode part(String name, ObjectNode responseKind) {
-        ObjectNode part = Rendering.object().put("subresource", name);
-        part.set("responseKind", responseKind);
-        addAll(part.putArray("verbs"), Verbs.OF_PARTS);
-        return part;
+    private static ObjectNode subresource(String name, ObjectNode responseKind) {
+        ObjectNode subresource = ResponseJson.newObject().put("subresource", name);
+        subresource.set("responseKind", responseKind);
+        addAll(subresource.putArray("verbs"), DiscoveryVerbs.SUBRESOURCE_VERBS);
+        return subresource;
     }
 
     private static ObjectNode responseKind(String group, String version, String kind) {
-        return Rendering.object().put("group", group).put("version", version).put("kind", kind);
+        return ResponseJson.newObject().put("group", group).put("version", version).put("kind", kind);
     }
 
-    private static void addAll(ArrayNode array, List<String> texts) {
-        texts.forEach(array::add);
+    private static void addAll(ArrayNode array, List<String> values) {
+        values.forEach(array::add);
     }
 }

@@ -3,7 +3,7 @@ package dev.portolan.api.kube.discovery;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 
@@ -19,7 +19,7 @@ final class LegacyDiscovery {
  * Renders {@code /api}.
  */
     static ObjectNode coreVersions(KindRegistry kinds) {
-        ObjectNode document = Rendering.object().put("kind", "APIVersions");
+        ObjectNode document = ResponseJson.newObject().put("kind", "APIVersions");
         addAll(document.putArray("versions"), kinds.versions(""));
         document.putArray("serverAddressByClientCIDRs");
         return document;
@@ -30,11 +30,11 @@ final class LegacyDiscovery {
  */
     static ObjectNode groups(KindRegistry kinds) {
         ObjectNode document =
-                Rendering.object().put("kind", "APIGroupList").put("apiVersion", "v1");
+                ResponseJson.newObject().put("kind", "APIGroupList").put("apiVersion", "v1");
         ArrayNode groups = document.putArray("groups");
         kinds.groups().stream()
                 .filter(group -> !group.isEmpty())
-                .forEach(group -> groups.add(entry(kinds, group)));
+                .forEach(group -> groups.add(groupEntry(kinds, group)));
         return document;
     }
 
@@ -42,8 +42,8 @@ final class LegacyDiscovery {
  * Renders {@code /apis/GROUP}.
  */
     static ObjectNode group(KindRegistry kinds, String group) {
-        ObjectNode document = Rendering.object().put("kind", "APIGroup").put("apiVersion", "v1");
-        document.setAll(entry(kinds, group));
+        ObjectNode document = ResponseJson.newObject().put("kind", "APIGroup").put("apiVersion", "v1");
+        document.setAll(groupEntry(kinds, group));
         return document;
     }
 
@@ -52,12 +52,12 @@ final class LegacyDiscovery {
  */
     static ObjectNode resources(KindRegistry kinds, String group, String version) {
         ObjectNode document =
-                Rendering.object().put("kind", "APIResourceList").put("apiVersion", "v1");
+                ResponseJson.newObject().put("kind", "APIResourceList").put("apiVersion", "v1");
         document.put("groupVersion", group.isEmpty() ? version : group + "/" + version);
         ArrayNode resources = document.putArray("resources");
         for (ServedKind kind : kinds.kinds(group, version)) {
             ObjectNode resource =
-                    resource(resources, kind.plural(), kind, kind.kind(), Verbs.of(kind));
+                    addResource(resources, kind.plural(), kind, kind.kind(), DiscoveryVerbs.of(kind));
             resource.put("singularName", kind.names().singular());
             if (!kind.names().shortNames().isEmpty()) {
                 addAll(resource.putArray("shortNames"), kind.names().shortNames());
@@ -66,18 +66,18 @@ final class LegacyDiscovery {
                 addAll(resource.putArray("categories"), kind.names().categories());
             }
             if (kind.scale().isPresent()) {
-                resource(resources, kind.plural() + "/scale", kind, "Scale", Verbs.OF_PARTS)
+                addResource(resources, kind.plural() + "/scale", kind, "Scale", DiscoveryVerbs.SUBRESOURCE_VERBS)
                         .put("group", "autoscaling")
                         .put("version", "v1");
             }
             if (kind.hasStatus()) {
-                resource(resources, kind.plural() + "/status", kind, kind.kind(), Verbs.OF_PARTS);
+                addResource(resources, kind.plural() + "/status", kind, kind.kind(), DiscoveryVerbs.SUBRESOURCE_VERBS);
             }
         }
         return document;
     }
 
-    private static ObjectNode resource(
+    private static ObjectNode addResource(
             ArrayNode resources,
             String name,
             ServedKind kind,
@@ -94,23 +94,23 @@ final class LegacyDiscovery {
         return resource;
     }
 
-    private static ObjectNode entry(KindRegistry kinds, String group) {
-        ObjectNode entry = Rendering.object().put("name", group);
+    private static ObjectNode groupEntry(KindRegistry kinds, String group) {
+        ObjectNode entry = ResponseJson.newObject().put("name", group);
         ArrayNode versions = entry.putArray("versions");
         for (String version : kinds.versions(group)) {
-            versions.add(version(group, version));
+            versions.add(versionEntry(group, version));
         }
-        entry.set("preferredVersion", version(group, kinds.versions(group).getFirst()));
+        entry.set("preferredVersion", versionEntry(group, kinds.versions(group).getFirst()));
         return entry;
     }
 
-    private static ObjectNode version(String group, String version) {
-        return Rendering.object()
+    private static ObjectNode versionEntry(String group, String version) {
+        return ResponseJson.newObject()
                 .put("groupVersion", group + "/" + version)
                 .put("version", version);
     }
 
-    private static void addAll(ArrayNode array, List<String> texts) {
-        texts.forEach(array::add);
+    private static void addAll(ArrayNode array, List<String> values) {
+        values.forEach(array::add);
     }
 }

@@ -2,7 +2,7 @@ package dev.portolan.api.kube.discovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ResponseJson;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,14 +20,14 @@ final class VersionDocument {
  * @param gitVersion the Kubernetes version to report, such as {@code v1.32.5}
  */
     static ObjectNode of(String gitVersion) {
-        Matcher parts = VERSION.matcher(gitVersion);
-        if (!parts.matches()) {
+        Matcher matcher = VERSION.matcher(gitVersion);
+        if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "expected a Kubernetes version such as v1.32.5, but got \"" + gitVersion + "\"");
         }
-        return Rendering.object()
-                .put("major", parts.group(1))
-                .put("minor", parts.group(2))
+        return ResponseJson.newObject()
+                .put("major", matcher.group(1))
+                .put("minor", matcher.group(2))
                 .put("gitVersion", gitVersion)
                 .put("gitCommit", "")
                 .put("gitTreeState", "clean")

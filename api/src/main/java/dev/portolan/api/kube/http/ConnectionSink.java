@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.http;
 
 import dev.portolan.api.flow.RequestPermit;
-import dev.portolan.api.kube.protocol.EventSource;
+import dev.portolan.api.kube.protocol.WatchEventSource;
 
 import io.vertx.core.Future;
 
@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 /**
  * A sink that writes a streamed response one chunk at a time, within the user's flow-control limit on buffered bytes.
  */
-final class ConnectionSink implements EventSource.EventSink {
+final class ConnectionSink implements WatchEventSource.Sink {
     private final RequestPermit permit;
     private final ResponseWriter writer;
     private final Function<byte[], Future<?>> transport;
     private final Object lock = new Object();
     private boolean closed;
-    private @Nullable Runnable whenClosed;
+    private @Nullable Runnable closeAction;
 
     /**
  * Creates the sink.
@@ -35,27 +35,27 @@ final class ConnectionSink implements EventSource.EventSink {
 
     @Override
     public boolean send(Supplier<Optional<byte[]>> encoder) throws InterruptedException {
-        Optional<byte[]> part =
+        Optional<byte[]> chunk =
                 permit.encode(
                         () -> isClosed() ? Optional.empty() : encoder.get(), bytes -> bytes.length);
-        if (part.isEmpty()) {
+        if (chunk.isEmpty()) {
             return !isClosed();
         }
         try {
-            return writer.write(() -> transport.apply(part.get()));
+            return writer.write(() -> transport.apply(chunk.get()));
         } finally {
-            permit.flushed(part.get().length);
+            permit.releaseOutput(chunk.get().length);
         }
     }
 
     @Override
     public void onClose(Runnable action) {
-        boolean now;
+        boolean alreadyClosed;
         synchronized (lock) {
-            whenClosed = action;
-            now = closed;
+            closeAction = action;
+            alreadyClosed = closed;
         }
-        if (now) {
+        if (alreadyClosed) {
             action.run();
         }
     }
@@ -70,7 +70,7 @@ final class ConnectionSink implements EventSource.EventSink {
                 return;
             }
             closed = true;
-            action = whenClosed;
+            action = closeAction;
         }
         if (action != null) {
             action.run();

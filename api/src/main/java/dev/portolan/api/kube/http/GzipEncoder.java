@@ -13,11 +13,11 @@ final class GzipEncoder implements AutoCloseable {
     /** Smaller responses are not compressed, as in Kubernetes. */
     static final int MIN_BYTES = 128 * 1024;
 
-    private final FastStream gzip;
+    private final BestSpeedGzipStream gzip;
 
     GzipEncoder() {
         try {
-            gzip = new FastStream();
+            gzip = new BestSpeedGzipStream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -26,9 +26,9 @@ final class GzipEncoder implements AutoCloseable {
     /**
  * Compresses a chunk and returns the output that is ready so far.
  */
-    byte[] encode(byte[] part, boolean isLast) {
+    byte[] encode(byte[] chunk, boolean isLast) {
         try {
-            gzip.write(part);
+            gzip.write(chunk);
             if (isLast) {
                 gzip.finish();
             }
@@ -43,8 +43,8 @@ final class GzipEncoder implements AutoCloseable {
         gzip.close();
     }
 
-    private static final class FastStream extends GZIPOutputStream {
-        FastStream() throws IOException {
+    private static final class BestSpeedGzipStream extends GZIPOutputStream {
+        BestSpeedGzipStream() throws IOException {
             super(new ByteArrayOutputStream(), 8192);
             def.setLevel(Deflater.BEST_SPEED);
         }

@@ -3,8 +3,8 @@ package dev.portolan.api.kube.http;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.Failure;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ApiErrors;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -32,20 +32,20 @@ final class RequestBody {
 
     /**
  * Admits the request and starts reading. The body of a rejected request is read and discarded, so that the client receives the response.
- * @param expected false to complete immediately with an empty body
+ * @param expectsBody false to complete immediately with an empty body
  */
-    static RequestBody read(HttpServerRequest request, RequestPermit permit, boolean expected) {
+    static RequestBody read(HttpServerRequest request, RequestPermit permit, boolean expectsBody) {
         var body = new RequestBody();
         try {
             permit.admit();
         } catch (ThrottledException e) {
             body.fail(e);
         }
-        if (expected) {
-            request.handler(part -> body.append(part, permit));
-            request.exceptionHandler(broken ->
+        if (expectsBody) {
+            request.handler(chunk -> body.append(chunk, permit));
+            request.exceptionHandler(cause ->
                     body.fail(
-                            Failures.badRequest("the body is incomplete: " + broken.getMessage())));
+                            ApiErrors.badRequest("the body is incomplete: " + cause.getMessage())));
             request.endHandler(_ -> body.complete());
         } else {
             body.complete();
@@ -58,36 +58,36 @@ final class RequestBody {
  * @throws ApiException 400 if it is incomplete, 408 on timeout, 413 if it is too large
  * @throws ThrottledException if the user has reached a flow-control limit
  */
-    byte[] get(Duration timeout) throws InterruptedException {
+    byte[] await(Duration timeout) throws InterruptedException {
         try {
             return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw (RuntimeException) Objects.requireNonNull(e.getCause());
         } catch (TimeoutException e) {
-            var late =
+            var timedOut =
                     new ApiException(
-                            new Failure(
+                            new FailureStatus(
                                     408,
                                     "Timeout",
                                     "the body did not arrive within "
                                             + timeout.toSeconds()
                                             + " s"));
-            fail(late);
-            throw late;
+            fail(timedOut);
+            throw timedOut;
         }
     }
 
-    private synchronized void append(Buffer part, RequestPermit permit) {
+    private synchronized void append(Buffer chunk, RequestPermit permit) {
         if (result.isDone()) {
             return;
         }
-        if (received.length() + part.length() > MAX_BYTES) {
-            fail(Failures.tooLarge("the body is larger than " + MAX_BYTES + " bytes"));
+        if (received.length() + chunk.length() > MAX_BYTES) {
+            fail(ApiErrors.tooLarge("the body is larger than " + MAX_BYTES + " bytes"));
             return;
         }
         try {
-            permit.receive(part.length());
-            received.appendBuffer(part);
+            permit.reserveInput(chunk.length());
+            received.appendBuffer(chunk);
         } catch (ThrottledException e) {
             fail(e);
         }

@@ -39,7 +39,7 @@ final class ResponseWriter {
  */
     boolean write(Supplier<Future<?>> write) throws InterruptedException {
         CompletableFuture<Boolean> written = start(write);
-        if (isDoneInTime(written)) {
+        if (awaitCompletion(written)) {
             return written.join();
         }
         abort();
@@ -53,7 +53,7 @@ final class ResponseWriter {
         // On HTTP/2, reset only this stream. Close the connection if even the reset cannot be sent.
         if (request.version() != HttpVersion.HTTP_2
                 || request.response().ended()
-                || !isDoneInTime(start(() -> request.response().cancel()))) {
+                || !awaitCompletion(start(() -> request.response().cancel()))) {
             connection.abort();
         }
     }
@@ -70,7 +70,7 @@ final class ResponseWriter {
         return written;
     }
 
-    private boolean isDoneInTime(CompletableFuture<Boolean> written) throws InterruptedException {
+    private boolean awaitCompletion(CompletableFuture<Boolean> written) throws InterruptedException {
         try {
             written.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;

@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 
 import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.ApiErrors;
 
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -26,14 +26,14 @@ public final class ProtobufBody {
  * Returns the object in a body as JSON.
  * @throws ApiException 400 if the body is malformed, 415 if its kind has no protobuf descriptor
  */
-    public static ObjectNode read(byte[] body) {
+    public static ObjectNode decode(byte[] body) {
         if (body.length < MAGIC.length
                 || !Arrays.equals(MAGIC, 0, MAGIC.length, body, 0, MAGIC.length)) {
-            throw Failures.badRequest("the body is not Kubernetes protobuf: it must start with the magic number k8s");
+            throw ApiErrors.badRequest("the body is not Kubernetes protobuf: it must start with the magic number k8s");
         }
         try {
             Message envelope =
-                    ProtobufLimits.parse(
+                    BoundedProtobufParser.parse(
                             ProtobufKinds.ENVELOPE,
                             ByteString.copyFrom(body, MAGIC.length, body.length - MAGIC.length));
             Message type = (Message) field(envelope, "typeMeta");
@@ -42,18 +42,18 @@ public final class ProtobufBody {
             Descriptor descriptor =
                     ProtobufKinds.find(apiVersion, kind)
                             .orElseThrow(() ->
-                                    Failures.unsupportedMediaType(
+                                    ApiErrors.unsupportedMediaType(
                                             "application/json, application/yaml for "
                                                     + kind
                                                     + " of \""
                                                     + apiVersion
                                                     + "\""));
             ObjectNode object =
-                    ProtobufJson.object(
-                            ProtobufLimits.parse(descriptor, (ByteString) field(envelope, "raw")));
+                    ProtobufToJson.toObject(
+                            BoundedProtobufParser.parse(descriptor, (ByteString) field(envelope, "raw")));
             return object.put("apiVersion", apiVersion).put("kind", kind);
         } catch (IOException | DateTimeException | ArithmeticException e) {
-            throw Failures.badRequest("the body does not parse: " + e.getMessage());
+            throw ApiErrors.badRequest("the body does not parse: " + e.getMessage());
         }
     }
 

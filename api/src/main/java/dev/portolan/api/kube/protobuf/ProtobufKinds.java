@@ -21,7 +21,7 @@ import java.util.zip.GZIPInputStream;
  */
 final class ProtobufKinds {
     static final String RESOURCE = "kubernetes-descriptors.binpb.gz";
-    static final String META = "k8s.io.apimachinery.pkg.apis.meta.v1.";
+    static final String META_PACKAGE = "k8s.io.apimachinery.pkg.apis.meta.v1.";
     private static final Map<String, Descriptor> MESSAGES = load();
 
     /**
@@ -41,7 +41,7 @@ final class ProtobufKinds {
         return Optional.ofNullable(MESSAGES.get(name))
                 .or(() ->
                         kind.endsWith("Options")
-                                ? Optional.ofNullable(MESSAGES.get(META + kind))
+                                ? Optional.ofNullable(MESSAGES.get(META_PACKAGE + kind))
                                 : Optional.empty());
     }
 
@@ -57,15 +57,15 @@ final class ProtobufKinds {
         try (InputStream in =
                         Objects.requireNonNull(
                                 ProtobufKinds.class.getResourceAsStream(RESOURCE), RESOURCE);
-                InputStream set = new GZIPInputStream(in)) {
+                InputStream unzipped = new GZIPInputStream(in)) {
             Map<String, FileDescriptor> files = new LinkedHashMap<>();
             Map<String, Descriptor> messages = new HashMap<>();
-            for (FileDescriptorProto proto : FileDescriptorSet.parseFrom(set).getFileList()) {
-                FileDescriptor[] needed =
+            for (FileDescriptorProto proto : FileDescriptorSet.parseFrom(unzipped).getFileList()) {
+                FileDescriptor[] dependencies =
                         proto.getDependencyList().stream()
                                 .map(files::get)
                                 .toArray(FileDescriptor[]::new);
-                FileDescriptor file = FileDescriptor.buildFrom(proto, needed);
+                FileDescriptor file = FileDescriptor.buildFrom(proto, dependencies);
                 files.put(proto.getName(), file);
                 file.getMessageTypes()
                         .forEach(message -> messages.put(message.getFullName(), message));

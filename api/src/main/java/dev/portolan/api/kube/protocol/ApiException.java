@@ -6,14 +6,14 @@ package dev.portolan.api.kube.protocol;
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Failure failure;
+    private final transient FailureStatus status;
 
-    public ApiException(Failure failure) {
-        super(failure.message());
-        this.failure = failure;
+    public ApiException(FailureStatus status) {
+        super(status.message());
+        this.status = status;
     }
 
-    public Failure failure() {
-        return failure;
+    public FailureStatus status() {
+        return status;
     }
 }

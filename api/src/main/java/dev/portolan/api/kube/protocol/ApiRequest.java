@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.protocol;
 
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ public record ApiRequest(
         String contentType,
         String userAgent,
         byte[] body,
-        Identity caller) {
+        UserIdentity caller) {
     public ApiRequest {
         query = Map.copyOf(query);
     }
@@ -62,8 +62,8 @@ public record ApiRequest(
     /**
  * Returns a copy with another caller, for impersonation.
  */
-    public ApiRequest by(Identity other) {
-        return new ApiRequest(method, path, query, accept, contentType, userAgent, body, other);
+    public ApiRequest withCaller(UserIdentity newCaller) {
+        return new ApiRequest(method, path, query, accept, contentType, userAgent, body, newCaller);
     }
 
     /**

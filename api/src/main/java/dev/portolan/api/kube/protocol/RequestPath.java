@@ -25,7 +25,7 @@ public sealed interface RequestPath {
     /**
  * The path of a collection (empty {@code name}), an object or a subresource.
  * @param namespace {@link Namespace#NONE} for cluster-scoped objects and for lists across all namespaces
- * @param watched true for the deprecated form {@code /api/v1/watch/...}
+ * @param legacyWatch true for the deprecated form {@code /api/v1/watch/...}
  */
     record Resource(
             String group,
@@ -34,7 +34,7 @@ public sealed interface RequestPath {
             String plural,
             String name,
             String subresource,
-            boolean watched)
+            boolean legacyWatch)
             implements RequestPath {
         public boolean isCollection() {
             return name.isEmpty();
@@ -45,39 +45,39 @@ public sealed interface RequestPath {
  * Parses a path. Returns empty unless it is a well-formed path under {@code /api} or {@code /apis}.
  */
     static Optional<RequestPath> parse(String path) {
-        List<String> steps =
-                Arrays.stream(path.split("/")).filter(step -> !step.isEmpty()).toList();
-        if (steps.isEmpty()) {
+        List<String> segments =
+                Arrays.stream(path.split("/")).filter(segment -> !segment.isEmpty()).toList();
+        if (segments.isEmpty()) {
             return Optional.empty();
         }
-        return switch (steps.getFirst()) {
+        return switch (segments.getFirst()) {
             case "api" ->
-                    switch (steps.size()) {
+                    switch (segments.size()) {
                         case 1 -> Optional.of(new CoreVersions());
-                        case 2 -> Optional.of(new Resources("", steps.get(1)));
-                        default -> resource("", steps.get(1), steps.subList(2, steps.size()));
+                        case 2 -> Optional.of(new Resources("", segments.get(1)));
+                        default -> parseResource("", segments.get(1), segments.subList(2, segments.size()));
                     };
             case "apis" ->
-                    switch (steps.size()) {
+                    switch (segments.size()) {
                         case 1 -> Optional.of(new Groups());
-                        case 2 -> Optional.of(new Group(steps.get(1)));
-                        case 3 -> Optional.of(new Resources(steps.get(1), steps.get(2)));
+                        case 2 -> Optional.of(new Group(segments.get(1)));
+                        case 3 -> Optional.of(new Resources(segments.get(1), segments.get(2)));
                         default ->
-                                resource(
-                                        steps.get(1), steps.get(2), steps.subList(3, steps.size()));
+                                parseResource(
+                                        segments.get(1), segments.get(2), segments.subList(3, segments.size()));
                     };
             default -> Optional.empty();
         };
     }
 
-    private static Optional<RequestPath> resource(
-            String group, String version, List<String> steps) {
-        boolean watched = steps.getFirst().equals("watch") && steps.size() > 1;
-        List<String> rest = watched ? steps.subList(1, steps.size()) : steps;
+    private static Optional<RequestPath> parseResource(
+            String group, String version, List<String> segments) {
+        boolean legacyWatch = segments.getFirst().equals("watch") && segments.size() > 1;
+        List<String> rest = legacyWatch ? segments.subList(1, segments.size()) : segments;
         Namespace namespace = Namespace.NONE;
         if (rest.getFirst().equals("namespaces")
                 && rest.size() > 2
-                && !isNamespacePart(group, rest)) {
+                && !isNamespaceSubresource(group, rest)) {
             namespace = Namespace.of(rest.get(1));
             rest = rest.subList(2, rest.size());
         }
@@ -92,15 +92,15 @@ public sealed interface RequestPath {
                         rest.getFirst(),
                         rest.size() > 1 ? rest.get(1) : "",
                         rest.size() > 2 ? rest.get(2) : "",
-                        watched));
+                        legacyWatch));
     }
 
     /**
  * Returns true for {@code /api/v1/namespaces/NAME/status} and {@code .../finalize}, which look like collections but are subresources of the Namespace.
  */
-    private static boolean isNamespacePart(String group, List<String> steps) {
+    private static boolean isNamespaceSubresource(String group, List<String> segments) {
         return group.isEmpty()
-                && steps.size() == 3
-                && (steps.get(2).equals("status") || steps.get(2).equals("finalize"));
+                && segments.size() == 3
+                && (segments.get(2).equals("status") || segments.get(2).equals("finalize"));
     }
 }

@@ -25,13 +25,13 @@ public record RequestUrl(String path, Map<String, List<String>> query) {
         String url =
                 Objects.requireNonNullElse(path, "/") + "?" + Objects.requireNonNullElse(query, "");
         if (url.contains("#")) {
-            throw Failures.badRequest("the URL does not parse: write # as %23");
+            throw ApiErrors.badRequest("the URL does not parse: write # as %23");
         }
         try {
             var decoder = new QueryStringDecoder(url);
             return new RequestUrl(decoder.path(), decoder.parameters());
         } catch (IllegalArgumentException e) {
-            throw Failures.badRequest("the URL does not parse");
+            throw ApiErrors.badRequest("the URL does not parse");
         }
     }
 }

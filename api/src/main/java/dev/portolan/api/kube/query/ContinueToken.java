@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.query;
 
 import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -16,7 +16,7 @@ import java.util.Base64;
  * @param name the name of the last object sent
  */
 public record ContinueToken(Revision revision, Namespace namespace, String name) {
-    private static final String FORMAT = "1";
+    private static final String FORMAT_VERSION = "1";
 
     public static ContinueToken after(ResourceKey last, Revision revision) {
         return new ContinueToken(revision, last.namespace(), last.name());
@@ -31,14 +31,14 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
             String[] parts =
                     new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8)
                             .split("/", -1);
-            if (parts.length == 4 && parts[0].equals(FORMAT)) {
+            if (parts.length == 4 && parts[0].equals(FORMAT_VERSION)) {
                 return new ContinueToken(
                         Revision.parse(parts[1]), Namespace.of(parts[2]), parts[3]);
             }
         } catch (IllegalArgumentException e) {
-            throw notOurs();
+            throw invalidToken();
         }
-        throw notOurs();
+        throw invalidToken();
     }
 
 /**
@@ -51,14 +51,14 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
 
     @Override
     public String toString() {
-        String plain = String.join("/", FORMAT, revision.toString(), namespace.name(), name);
+        String plain = String.join("/", FORMAT_VERSION, revision.toString(), namespace.name(), name);
         return Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(plain.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static ApiException notOurs() {
-        return Failures.badRequest(
+    private static ApiException invalidToken() {
+        return ApiErrors.badRequest(
                 "continue key is not valid: pass metadata.continue of the previous page unchanged");
     }
 }

@@ -3,7 +3,7 @@ package dev.portolan.api.kube.query;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -19,12 +19,12 @@ import java.util.Set;
 public record FieldSelector(List<Term> terms) {
     public static final FieldSelector EVERYTHING = new FieldSelector(List.of());
 
-    private static final Set<String> FOR_ALL = Set.of("metadata.name", "metadata.namespace");
+    private static final Set<String> COMMON_FIELDS = Set.of("metadata.name", "metadata.namespace");
 
     /**
  * Additional selectable fields of particular resources, as in Kubernetes.
  */
-    private static final Map<ResourceType, Set<String>> FOR_SOME =
+    private static final Map<ResourceType, Set<String>> FIELDS_BY_TYPE =
             Map.of(
                     ResourceType.EVENTS,
                     Set.of(
@@ -69,8 +69,8 @@ public record FieldSelector(List<Term> terms) {
 
         boolean matches(Document object) {
             JsonNode node = object.node();
-            for (String step : path) {
-                node = node.path(step);
+            for (String segment : path) {
+                node = node.path(segment);
             }
             return value.equals(node.isMissingNode() || node.isNull() ? "" : node.asText())
                     == equal;
@@ -87,9 +87,9 @@ public record FieldSelector(List<Term> terms) {
  */
     public static FieldSelector parse(String text, ResourceType type) {
         List<Term> terms = new ArrayList<>();
-        for (String part : Selection.bounded(List.of(text.split(",")))) {
+        for (String part : ListSelector.requireWithinTermLimit(List.of(text.split(",")))) {
             if (!part.isBlank()) {
-                terms.add(term(part.trim(), type));
+                terms.add(parseTerm(part.trim(), type));
             }
         }
         return new FieldSelector(terms);
@@ -98,7 +98,7 @@ public record FieldSelector(List<Term> terms) {
     /**
  * Returns the value of a {@code metadata.name=...} term, if there is one.
  */
-    public Optional<String> name() {
+    public Optional<String> requiredName() {
         return terms.stream()
                 .filter(term -> term.equal() && term.path().equals(List.of("metadata", "name")))
                 .map(Term::value)
@@ -114,15 +114,15 @@ public record FieldSelector(List<Term> terms) {
         return true;
     }
 
-    private static Term term(String part, ResourceType type) {
+    private static Term parseTerm(String part, ResourceType type) {
         String[] pair = part.split("!=|==|=", 2);
         if (pair.length != 2) {
-            throw Failures.badRequest(
+            throw ApiErrors.badRequest(
                     "invalid field selector \"" + part + "\": write field=value or field!=value");
         }
         String field = pair[0].trim();
-        if (!FOR_ALL.contains(field) && !FOR_SOME.getOrDefault(type, Set.of()).contains(field)) {
-            throw Failures.badRequest("field label not supported: " + field + " (of " + type + ")");
+        if (!COMMON_FIELDS.contains(field) && !FIELDS_BY_TYPE.getOrDefault(type, Set.of()).contains(field)) {
+            throw ApiErrors.badRequest("field label not supported: " + field + " (of " + type + ")");
         }
         return new Term(
                 List.of(field.split("\\.")),

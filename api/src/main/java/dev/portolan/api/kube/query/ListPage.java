@@ -2,7 +2,7 @@ package dev.portolan.api.kube.query;
 
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -28,48 +28,48 @@ public record ListPage(
 
     /**
  * Selects one page of matching objects.
- * @param all the whole collection at one revision, sorted by key
+ * @param collection the whole collection at one revision, sorted by key
  * @param after the token from the previous page
  * @param limit the maximum number of objects; 0 for no limit
  */
-    public static ListPage cut(
-            ResourceList all, Selection selection, Optional<ContinueToken> after, int limit) {
+    public static ListPage select(
+            ResourceList collection, ListSelector selector, Optional<ContinueToken> after, int limit) {
         List<StoredObject> items = new ArrayList<>();
-        List<StoredObject> candidates = all.items();
+        List<StoredObject> candidates = collection.items();
         for (int i = 0; i < candidates.size(); i++) {
             StoredObject object = candidates.get(i);
             if (after.isPresent() && !after.get().isBefore(object.key())) {
                 continue;
             }
-            if (!selection.matches(object.content())) {
+            if (!selector.matches(object.content())) {
                 continue;
             }
             if (limit > 0 && items.size() == limit) {
                 OptionalLong remaining =
-                        selection.isEverything()
+                        selector.isEverything()
                                 ? OptionalLong.of(candidates.size() - i)
                                 : OptionalLong.empty();
                 return new ListPage(
-                        all.revision(),
+                        collection.revision(),
                         items,
-                        Optional.of(ContinueToken.after(items.getLast().key(), all.revision())),
+                        Optional.of(ContinueToken.after(items.getLast().key(), collection.revision())),
                         remaining);
             }
             items.add(object);
         }
-        return new ListPage(all.revision(), items, Optional.empty(), OptionalLong.empty());
+        return new ListPage(collection.revision(), items, Optional.empty(), OptionalLong.empty());
     }
 
     /**
  * Returns the {@code limit} parameter, or 0 for no limit.
  * @throws ApiException 400 if it is not an integer
  */
-    public static int limit(ApiRequest request) {
+    public static int parseLimit(ApiRequest request) {
         String text = request.parameter("limit").orElse("0");
         try {
             return Math.max(0, Integer.parseInt(text));
         } catch (NumberFormatException e) {
-            throw Failures.badRequest("limit must be a whole number, not \"" + text + "\"");
+            throw ApiErrors.badRequest("limit must be a whole number, not \"" + text + "\"");
         }
     }
 }

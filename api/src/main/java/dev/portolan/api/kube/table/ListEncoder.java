@@ -2,7 +2,7 @@ package dev.portolan.api.kube.table;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.model.resource.StoredObject;
 
 import java.io.ByteArrayOutputStream;
@@ -18,7 +18,7 @@ final class ListEncoder implements Iterator<byte[]> {
     /**
  * A chunk ends with the item that brings its estimated size to this limit.
  */
-    private static final int PART_BYTES = 256 * 1024;
+    private static final int CHUNK_BYTES = 256 * 1024;
 
     private final ObjectNode emptyList;
     private final List<StoredObject> items;
@@ -39,8 +39,8 @@ final class ListEncoder implements Iterator<byte[]> {
         this.render = render;
     }
 
-    boolean isSinglePart() {
-        return endOfPart() == items.size();
+    boolean isSingleChunk() {
+        return endOfChunk() == items.size();
     }
 
     @Override
@@ -53,30 +53,30 @@ final class ListEncoder implements Iterator<byte[]> {
         if (finished) {
             throw new NoSuchElementException();
         }
-        var part = new ByteArrayOutputStream();
+        var chunk = new ByteArrayOutputStream();
         if (position == 0) {
-            byte[] head = Rendering.bytes(emptyList);
-            part.write(head, 0, head.length - "]}".length());
+            byte[] head = ResponseJson.toBytes(emptyList);
+            chunk.write(head, 0, head.length - "]}".length());
         }
-        for (int end = endOfPart(); position < end; position++) {
+        for (int end = endOfChunk(); position < end; position++) {
             if (position > 0) {
-                part.write(',');
+                chunk.write(',');
             }
-            part.writeBytes(Rendering.bytes(render.apply(items.get(position))));
+            chunk.writeBytes(ResponseJson.toBytes(render.apply(items.get(position))));
         }
         finished = position == items.size();
         if (finished) {
-            part.write(']');
-            part.write('}');
+            chunk.write(']');
+            chunk.write('}');
         }
-        return part.toByteArray();
+        return chunk.toByteArray();
     }
 
-    private int endOfPart() {
+    private int endOfChunk() {
         int end = position;
-        long weight = 0;
-        while (end < items.size() && weight < PART_BYTES) {
-            weight += items.get(end++).content().weight();
+        long estimatedBytes = 0;
+        while (end < items.size() && estimatedBytes < CHUNK_BYTES) {
+            estimatedBytes += items.get(end++).content().weight();
         }
         return end;
     }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.Failures;
-import dev.portolan.api.kube.protocol.Rendering;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.Optional;
@@ -17,11 +17,11 @@ import java.util.Optional;
  * @param resourceVersion the resourceVersion precondition, or empty
  * @param dryRun true to check the request without deleting
  */
-record DeleteOptions(Propagation propagation, String uid, String resourceVersion, boolean dryRun) {
+record DeleteOptions(PropagationPolicy propagation, String uid, String resourceVersion, boolean dryRun) {
     /**
  * The treatment of a deleted object's dependents. The constants are spelled as in the API.
  */
-    enum Propagation {
+    enum PropagationPolicy {
         Background,
         Foreground,
         Orphan
@@ -31,20 +31,20 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
  * Parses the options.
  * @throws ApiException 400 if the body or a parameter is malformed
  */
-    static DeleteOptions of(Target target) {
-        ApiRequest request = target.request();
-        ObjectNode body = request.body().length == 0 ? Rendering.object() : Bodies.object(request);
+    static DeleteOptions of(ResourceRequest resourceRequest) {
+        ApiRequest request = resourceRequest.request();
+        ObjectNode body = request.body().length == 0 ? ResponseJson.newObject() : RequestBodyParser.parseObject(request);
         String policy =
                 request.parameter("propagationPolicy")
                         .orElse(
                                 body.path("propagationPolicy")
-                                        .asText(Propagation.Background.name()));
+                                        .asText(PropagationPolicy.Background.name()));
         JsonNode preconditions = body.path("preconditions");
         return new DeleteOptions(
-                propagation(policy, body),
+                parsePropagation(policy, body),
                 preconditions.path("uid").asText(),
                 preconditions.path("resourceVersion").asText(),
-                target.isDryRun() || asksForDryRun(body));
+                resourceRequest.isDryRun() || parseDryRun(body));
     }
 
     /**
@@ -62,10 +62,10 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
  * Checks the preconditions against an object.
  * @throws ApiException 409 if one fails
  */
-    void requireHolds(StoredObject object) {
+    void checkPreconditions(StoredObject object) {
         String actual = object.content().uid();
         if (!uid.isEmpty() && !uid.equals(actual)) {
-            throw Failures.conflict(
+            throw ApiErrors.conflict(
                     object.key(),
                     "Precondition failed: UID in precondition: "
                             + uid
@@ -73,7 +73,7 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
                             + actual);
         }
         if (!resourceVersion.isEmpty() && !resourceVersion.equals(object.revision().toString())) {
-            throw Failures.conflict(
+            throw ApiErrors.conflict(
                     object.key(),
                     "Precondition failed: ResourceVersion in precondition: "
                             + resourceVersion
@@ -82,25 +82,25 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
         }
     }
 
-    private static boolean asksForDryRun(ObjectNode body) {
+    private static boolean parseDryRun(ObjectNode body) {
         for (JsonNode stage : body.path("dryRun")) {
             if (!stage.asText().equals("All")) {
-                throw Failures.badRequest("dryRun must be All, not \"" + stage.asText() + "\"");
+                throw ApiErrors.badRequest("dryRun must be All, not \"" + stage.asText() + "\"");
             }
         }
         return !body.path("dryRun").isEmpty();
     }
 
-    private static Propagation propagation(String policy, ObjectNode body) {
+    private static PropagationPolicy parsePropagation(String policy, ObjectNode body) {
         if (body.path("orphanDependents").asBoolean(false)) {
-            return Propagation.Orphan;
+            return PropagationPolicy.Orphan;
         }
-        for (Propagation propagation : Propagation.values()) {
+        for (PropagationPolicy propagation : PropagationPolicy.values()) {
             if (propagation.name().equals(policy)) {
                 return propagation;
             }
         }
-        throw Failures.badRequest(
+        throw ApiErrors.badRequest(
                 "propagationPolicy must be Background, Foreground or Orphan, not \""
                         + policy
                         + "\"");

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.Failures;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -20,9 +20,9 @@ import java.util.Set;
  * The rules for server-managed metadata (UID, timestamps, generation) and for separating spec from status. The methods do no I/O, but modify the JSON trees passed to them.
  */
 final class MetadataRules {
-    private static final Set<String> BESIDE_SPEC = Set.of("metadata", "status");
-    private static final Set<String> MAPS = Set.of("labels", "annotations");
-    private static final List<String> KEPT =
+    private static final Set<String> NON_SPEC_FIELDS = Set.of("metadata", "status");
+    private static final Set<String> MAP_FIELDS = Set.of("labels", "annotations");
+    private static final List<String> SERVER_MANAGED_FIELDS =
             List.of(
                     "uid",
                     "creationTimestamp",
@@ -37,8 +37,8 @@ final class MetadataRules {
  * @param name the name in the URL; empty for a POST to a collection
  * @throws ApiException 400 on a mismatch
  */
-    static void matchPath(Target target, String name, ObjectNode object) {
-        ServedKind kind = target.kind();
+    static void reconcileWithPath(ResourceRequest resourceRequest, String name, ObjectNode object) {
+        ServedKind kind = resourceRequest.kind();
         requireEqual("API version", object.path("apiVersion").asText(), kind.apiVersion());
         requireEqual("kind", object.path("kind").asText(), kind.kind());
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
@@ -50,45 +50,45 @@ final class MetadataRules {
         metadata.properties()
                 .removeIf(entry ->
                         entry.getValue().isNull()
-                                || (MAPS.contains(entry.getKey()) && entry.getValue().isEmpty()));
+                                || (MAP_FIELDS.contains(entry.getKey()) && entry.getValue().isEmpty()));
         String namespace = metadata.path("namespace").asText();
         if (!kind.namespaced()) {
             metadata.remove("namespace");
         } else if (namespace.isEmpty()) {
-            metadata.put("namespace", target.namespace().name());
-        } else if (!namespace.equals(target.namespace().name())) {
-            throw Failures.badRequest(
+            metadata.put("namespace", resourceRequest.namespace().name());
+        } else if (!namespace.equals(resourceRequest.namespace().name())) {
+            throw ApiErrors.badRequest(
                     "the namespace of the provided object does not match the namespace sent on the "
                             + "request ("
                             + namespace
                             + " is not "
-                            + target.namespace()
+                            + resourceRequest.namespace()
                             + ")");
         }
-        String ownName = metadata.path("name").asText();
-        if (!name.isEmpty() && ownName.isEmpty()) {
+        String bodyName = metadata.path("name").asText();
+        if (!name.isEmpty() && bodyName.isEmpty()) {
             metadata.put("name", name);
-        } else if (!name.isEmpty() && !ownName.equals(name)) {
-            throw Failures.badRequest(
+        } else if (!name.isEmpty() && !bodyName.equals(name)) {
+            throw ApiErrors.badRequest(
                     "the name of the object ("
-                            + ownName
+                            + bodyName
                             + ") does not match the name on the URL ("
                             + name
                             + ")");
         }
     }
 
-    private static void requireEqual(String what, String given, String expected) {
-        if (!given.isEmpty() && !given.equals(expected)) {
-            throw Failures.badRequest(
+    private static void requireEqual(String fieldName, String actual, String required) {
+        if (!actual.isEmpty() && !actual.equals(required)) {
+            throw ApiErrors.badRequest(
                     "the "
-                            + what
+                            + fieldName
                             + " in the data ("
-                            + given
+                            + actual
                             + ") does not match the expected "
-                            + what
+                            + fieldName
                             + " ("
-                            + expected
+                            + required
                             + ")");
         }
     }
@@ -96,7 +96,7 @@ final class MetadataRules {
     /**
  * Initializes the server-managed metadata of a new object. Drops the status if the kind has that subresource.
  */
-    static void born(ServedKind kind, ObjectNode object, String uid, Instant now) {
+    static void prepareForCreate(ServedKind kind, ObjectNode object, String uid, Instant now) {
         ObjectNode metadata = (ObjectNode) object.get("metadata");
         metadata.remove(
                 List.of(
@@ -105,7 +105,7 @@ final class MetadataRules {
                         "deletionGracePeriodSeconds",
                         "selfLink"));
         metadata.put("uid", uid);
-        metadata.put("creationTimestamp", time(now));
+        metadata.put("creationTimestamp", formatTime(now));
         metadata.put("generation", 1);
         if (kind.hasStatus()) {
             object.remove("status");
@@ -116,10 +116,10 @@ final class MetadataRules {
  * Returns the next state of an object, with its server-managed metadata preserved. An update of the main resource keeps the old status; an update of the status keeps everything else.
  * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
  */
-    static ObjectNode next(Target target, ResourceKey key, Document old, ObjectNode sent) {
-        ObjectNode result = target.isStatus() ? old.mutableCopy() : sent;
-        if (target.kind().hasStatus()) {
-            JsonNode status = target.isStatus() ? sent.get("status") : old.node().get("status");
+    static ObjectNode prepareForUpdate(ResourceRequest resourceRequest, ResourceKey key, Document old, ObjectNode submitted) {
+        ObjectNode result = resourceRequest.isStatus() ? old.mutableCopy() : submitted;
+        if (resourceRequest.kind().hasStatus()) {
+            JsonNode status = resourceRequest.isStatus() ? submitted.get("status") : old.node().get("status");
             if (status == null || status.isNull()) {
                 result.remove("status");
             } else {
@@ -127,9 +127,9 @@ final class MetadataRules {
             }
         }
         ObjectNode metadata = (ObjectNode) result.get("metadata");
-        String uid = sent.path("metadata").path("uid").asText();
+        String uid = submitted.path("metadata").path("uid").asText();
         if (!uid.isEmpty() && !uid.equals(old.uid())) {
-            throw Failures.conflict(
+            throw ApiErrors.conflict(
                     key,
                     "Precondition failed: UID in precondition: "
                             + uid
@@ -137,16 +137,16 @@ final class MetadataRules {
                             + old.uid());
         }
         metadata.remove(List.of("resourceVersion", "selfLink"));
-        for (String field : KEPT) {
-            JsonNode kept = old.at("metadata", field);
-            if (kept.isMissingNode()) {
+        for (String field : SERVER_MANAGED_FIELDS) {
+            JsonNode oldValue = old.at("metadata", field);
+            if (oldValue.isMissingNode()) {
                 metadata.remove(field);
             } else {
-                metadata.set(field, kept);
+                metadata.set(field, oldValue);
             }
         }
         requireNoNewFinalizers(key, old, metadata);
-        if (differsBesideStatus(old.node(), result)) {
+        if (specChanged(old.node(), result)) {
             metadata.put("generation", old.at("metadata", "generation").asLong(0) + 1);
         }
         return result;
@@ -155,11 +155,11 @@ final class MetadataRules {
     /**
  * Returns a copy with a deletionTimestamp and the given finalizers.
  */
-    static Document dying(Document object, List<String> finalizers, Instant now) {
+    static Document markForDeletion(Document object, List<String> finalizers, Instant now) {
         return object.edit(root -> {
             ObjectNode metadata = root.withObject("/metadata");
             if (!metadata.has("deletionTimestamp")) {
-                metadata.put("deletionTimestamp", time(now));
+                metadata.put("deletionTimestamp", formatTime(now));
                 metadata.put("deletionGracePeriodSeconds", 0);
                 metadata.put("generation", metadata.path("generation").asLong(0) + 1);
             }
@@ -168,7 +168,7 @@ final class MetadataRules {
         });
     }
 
-    static boolean isDying(Document object) {
+    static boolean isTerminating(Document object) {
         return object.has("metadata", "deletionTimestamp");
     }
 
@@ -179,18 +179,18 @@ final class MetadataRules {
     /**
  * Formats a time in RFC 3339 with whole seconds, as Kubernetes does.
  */
-    static String time(Instant now) {
+    static String formatTime(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private static void requireNoNewFinalizers(ResourceKey key, Document old, ObjectNode metadata) {
-        if (!isDying(old)) {
+        if (!isTerminating(old)) {
             return;
         }
-        Set<String> known = new HashSet<>(finalizers(old));
+        Set<String> existing = new HashSet<>(finalizers(old));
         for (JsonNode finalizer : metadata.path("finalizers")) {
-            if (!known.contains(finalizer.asText())) {
-                throw Failures.forbidden(
+            if (!existing.contains(finalizer.asText())) {
+                throw ApiErrors.forbidden(
                         key,
                         "no new finalizers can be added while it is being deleted: "
                                 + finalizer.asText());
@@ -198,15 +198,15 @@ final class MetadataRules {
         }
     }
 
-    private static boolean differsBesideStatus(JsonNode old, JsonNode next) {
-        return !withoutServersParts(old).equals(withoutServersParts(next));
+    private static boolean specChanged(JsonNode old, JsonNode next) {
+        return !withoutMetadataAndStatus(old).equals(withoutMetadataAndStatus(next));
     }
 
-    private static ObjectNode withoutServersParts(JsonNode object) {
+    private static ObjectNode withoutMetadataAndStatus(JsonNode object) {
         ObjectNode shallow = ((ObjectNode) object).objectNode();
         object.properties()
                 .forEach(entry -> {
-                    if (!BESIDE_SPEC.contains(entry.getKey())) {
+                    if (!NON_SPEC_FIELDS.contains(entry.getKey())) {
                         shallow.set(entry.getKey(), entry.getValue());
                     }
                 });

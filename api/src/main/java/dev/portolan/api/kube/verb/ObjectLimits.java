@@ -2,8 +2,8 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.Failures;
-import dev.portolan.api.schema.TreeLimits;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.schema.JsonTreeLimits;
 
 import java.util.Optional;
 
@@ -20,13 +20,13 @@ final class ObjectLimits {
  * Checks an object.
  * @throws ApiException 413 if it exceeds a limit
  */
-    static void require(JsonNode object) {
-        Optional<String> problem = new TreeLimits().check(object);
+    static void check(JsonNode object) {
+        Optional<String> problem = new JsonTreeLimits().check(object);
         if (problem.isPresent()) {
-            throw Failures.tooLarge("the object, with its managedFields, " + problem.get());
+            throw ApiErrors.tooLarge("the object, with its managedFields, " + problem.get());
         }
         if (object.path("metadata").path("managedFields").size() > MAX_FIELD_MANAGERS) {
-            throw Failures.tooLarge(
+            throw ApiErrors.tooLarge(
                     "metadata.managedFields has more than "
                             + MAX_FIELD_MANAGERS
                             + " entries; reuse a field manager's name");

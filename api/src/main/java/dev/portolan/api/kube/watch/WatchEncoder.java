@@ -2,10 +2,10 @@ package dev.portolan.api.kube.watch;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.Failure;
-import dev.portolan.api.kube.protocol.Rendering;
-import dev.portolan.api.kube.table.Form;
-import dev.portolan.api.kube.table.Presentation;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.kube.table.ResponseFormat;
+import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -16,49 +16,49 @@ import dev.portolan.model.resource.StoredObject;
 final class WatchEncoder {
     private static final String INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 
-    private final Presentation presentation;
+    private final ObjectRenderer renderer;
     private boolean columnsSent;
 
-    WatchEncoder(Presentation presentation) {
-        this.presentation = presentation;
+    WatchEncoder(ObjectRenderer renderer) {
+        this.renderer = renderer;
     }
 
     byte[] event(String type, StoredObject object, Revision revision) {
-        ObjectNode body = presentation.at(object, revision, !columnsSent);
+        ObjectNode body = renderer.renderAt(object, revision, !columnsSent);
         columnsSent = true;
         return event(type, body);
     }
 
     /**
  * Encodes a BOOKMARK event.
- * @param initialEnd true to mark the end of the initial events of a streaming list
+ * @param endsInitialEvents true to mark the end of the initial events of a streaming list
  */
-    byte[] bookmark(Revision revision, boolean initialEnd) {
-        ServedKind kind = presentation.kind();
+    byte[] bookmark(Revision revision, boolean endsInitialEvents) {
+        ServedKind kind = renderer.kind();
         ObjectNode body =
-                presentation.form() == Form.OBJECT
-                        ? Rendering.typed(kind.apiVersion(), kind.kind())
-                        : Rendering.typed(
+                renderer.format() == ResponseFormat.OBJECT
+                        ? ResponseJson.newTypedObject(kind.apiVersion(), kind.kind())
+                        : ResponseJson.newTypedObject(
                                 "meta.k8s.io/v1",
-                                presentation.form() == Form.TABLE
+                                renderer.format() == ResponseFormat.TABLE
                                         ? "Table"
                                         : "PartialObjectMetadata");
         ObjectNode metadata = (ObjectNode) body.get("metadata");
         metadata.put("resourceVersion", revision.toString());
         metadata.putNull("creationTimestamp");
-        if (initialEnd) {
+        if (endsInitialEvents) {
             metadata.putObject("annotations").put(INITIAL_EVENTS_END, "true");
         }
         return event("BOOKMARK", body);
     }
 
-    byte[] error(Failure failure) {
-        return event("ERROR", failure.toStatus());
+    byte[] error(FailureStatus failure) {
+        return event("ERROR", failure.toJson());
     }
 
     private static byte[] event(String type, ObjectNode object) {
-        ObjectNode event = Rendering.object().put("type", type);
+        ObjectNode event = ResponseJson.newObject().put("type", type);
         event.set("object", object);
-        return Rendering.bytes(event);
+        return ResponseJson.toBytes(event);
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.query.Selection;
+import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.model.resource.WatchEvent;
 
 import java.util.Optional;
@@ -14,24 +14,24 @@ final class WatchFilter {
     /**
  * Returns the event type to send, or empty if the object matches neither before nor after the change.
  */
-    static Optional<WatchEvent.Type> seen(Selection selection, WatchEvent event) {
-        if (selection.isEverything()) {
+    static Optional<WatchEvent.Type> eventTypeFor(ListSelector selector, WatchEvent event) {
+        if (selector.isEverything()) {
             return Optional.of(event.type());
         }
-        boolean matches = selection.matches(event.object().content());
-        boolean matched =
+        boolean matchesNow = selector.matches(event.object().content());
+        boolean matchedBefore =
                 event.previous()
-                        .map(previous -> selection.matches(previous.content()))
+                        .map(previous -> selector.matches(previous.content()))
                         .orElse(false);
         return switch (event.type()) {
-            case ADDED -> matches ? Optional.of(WatchEvent.Type.ADDED) : Optional.empty();
+            case ADDED -> matchesNow ? Optional.of(WatchEvent.Type.ADDED) : Optional.empty();
             case DELETED ->
-                    matches || matched ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
+                    matchesNow || matchedBefore ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
             case MODIFIED -> {
-                if (matches) {
-                    yield Optional.of(matched ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED);
+                if (matchesNow) {
+                    yield Optional.of(matchedBefore ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED);
                 }
-                yield matched ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
+                yield matchedBefore ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
             }
         };
     }

@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.protocol.EventSource;
-import dev.portolan.api.kube.protocol.Failures;
-import dev.portolan.api.kube.table.Presentation;
+import dev.portolan.api.kube.protocol.WatchEventSource;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceList;
@@ -24,7 +24,7 @@ import java.util.Optional;
 /**
  * One running watch. It sends the initial objects if requested, then each change, until the client disconnects, the timeout passes or the watch expires. The store subscription is closed on every exit.
  */
-final class WatchStream implements EventSource {
+final class WatchStream implements WatchEventSource {
     /**
  * Bookmarks report progress, and reveal a dead connection on an idle watch.
  */
@@ -39,58 +39,58 @@ final class WatchStream implements EventSource {
     private final InstantSource clock;
     private final ResourceType type;
     private final Namespace namespace;
-    private final WatchRequest wanted;
+    private final WatchOptions options;
     private final WatchEncoder encoder;
 
     /** The initial objects that are still to be sent. Sent ones must not stay in memory. */
     private final Deque<StoredObject> initial;
 
     /** The last time at which nothing was waiting to be sent. */
-    private Instant caughtUp;
+    private Instant lastCaughtUpAt;
 
     /**
  * The revision of the last processed event. Accessed only by the watch's thread.
  */
-    private Revision seen;
+    private Revision lastRevision;
 
     WatchStream(
             ResourceStore store,
             InstantSource clock,
             ResourceType type,
             Namespace namespace,
-            WatchRequest wanted,
-            Presentation presentation,
+            WatchOptions options,
+            ObjectRenderer renderer,
             ResourceList initial) {
         this.store = store;
         this.clock = clock;
         this.type = type;
         this.namespace = namespace;
-        this.wanted = wanted;
-        this.encoder = new WatchEncoder(presentation);
+        this.options = options;
+        this.encoder = new WatchEncoder(renderer);
         this.initial = new ArrayDeque<>(initial.items());
-        this.caughtUp = clock.instant();
-        this.seen = initial.revision();
+        this.lastCaughtUpAt = clock.instant();
+        this.lastRevision = initial.revision();
     }
 
     @Override
-    public void run(EventSink sink) throws InterruptedException {
-        SignalQueue signals = new SignalQueue();
-        sink.onClose(signals::clientGone);
+    public void run(Sink sink) throws InterruptedException {
+        WatchSignalQueue signals = new WatchSignalQueue();
+        sink.onClose(signals::onClientDisconnected);
         ResourceStore.Subscription subscription;
         try {
-            subscription = store.watch(List.of(type), namespace, seen, signals);
+            subscription = store.watch(List.of(type), namespace, lastRevision, signals);
         } catch (StoreException e) {
-            sink.send(encoder.error(Failures.of(e)));
+            sink.send(encoder.error(ApiErrors.fromStoreException(e)));
             return;
         }
         try (subscription) {
             if (sendInitial(sink)) {
-                follow(signals, sink);
+                streamChanges(signals, sink);
             }
         }
     }
 
-    private boolean sendInitial(EventSink sink) throws InterruptedException {
+    private boolean sendInitial(Sink sink) throws InterruptedException {
         while (!initial.isEmpty()) {
             StoredObject object = initial.remove();
             if (!send(
@@ -100,28 +100,28 @@ final class WatchStream implements EventSource {
                 return false;
             }
         }
-        return !wanted.markInitialEnd() || sink.send(encoder.bookmark(seen, true));
+        return !options.markInitialEnd() || sink.send(encoder.bookmark(lastRevision, true));
     }
 
-    private void follow(SignalQueue signals, EventSink sink) throws InterruptedException {
-        Instant end = clock.instant().plus(wanted.duration());
+    private void streamChanges(WatchSignalQueue signals, Sink sink) throws InterruptedException {
+        Instant deadline = clock.instant().plus(options.timeout());
         Instant nextBookmark = clock.instant().plus(BOOKMARK_INTERVAL);
         while (true) {
             Instant now = clock.instant();
-            if (!now.isBefore(end)) {
+            if (!now.isBefore(deadline)) {
                 return;
             }
-            if (wanted.bookmarks() && !now.isBefore(nextBookmark)) {
+            if (options.bookmarks() && !now.isBefore(nextBookmark)) {
                 nextBookmark = now.plus(BOOKMARK_INTERVAL);
-                if (!sink.send(encoder.bookmark(seen, false))) {
+                if (!sink.send(encoder.bookmark(lastRevision, false))) {
                     return;
                 }
             }
-            Instant wake = wanted.bookmarks() && nextBookmark.isBefore(end) ? nextBookmark : end;
+            Instant wakeAt = options.bookmarks() && nextBookmark.isBefore(deadline) ? nextBookmark : deadline;
             boolean idle = signals.isEmpty();
-            Optional<Signal> signal = signals.next(Duration.between(now, wake));
+            Optional<WatchSignal> signal = signals.poll(Duration.between(now, wakeAt));
             if (idle) {
-                caughtUp = clock.instant();
+                lastCaughtUpAt = clock.instant();
             }
             if (signal.isPresent() && !handle(signal.get(), sink)) {
                 return;
@@ -132,20 +132,20 @@ final class WatchStream implements EventSource {
     /**
  * Handles a signal, and returns false if the watch must end.
  */
-    private boolean handle(Signal signal, EventSink sink) throws InterruptedException {
+    private boolean handle(WatchSignal signal, Sink sink) throws InterruptedException {
         return switch (signal) {
-            case Signal.Changes(List<WatchEvent> events) -> sendAll(events, sink);
-            case Signal.StoreClosed(StoreException reason) -> {
-                sink.send(encoder.error(Failures.of(reason)));
+            case WatchSignal.Changes(List<WatchEvent> events) -> sendAll(events, sink);
+            case WatchSignal.StoreClosed(StoreException reason) -> {
+                sink.send(encoder.error(ApiErrors.fromStoreException(reason)));
                 yield false;
             }
-            case Signal.ClientGone ignored -> false;
+            case WatchSignal.ClientDisconnected ignored -> false;
         };
     }
 
-    private boolean sendAll(List<WatchEvent> events, EventSink sink) throws InterruptedException {
+    private boolean sendAll(List<WatchEvent> events, Sink sink) throws InterruptedException {
         for (WatchEvent event : events) {
-            seen = event.revision();
+            lastRevision = event.revision();
             if (!send(event, sink)) {
                 return false;
             }
@@ -153,18 +153,18 @@ final class WatchStream implements EventSource {
         return true;
     }
 
-    private boolean send(WatchEvent event, EventSink sink) throws InterruptedException {
-        if (clock.instant().isAfter(caughtUp.plus(MAX_LAG))) {
+    private boolean send(WatchEvent event, Sink sink) throws InterruptedException {
+        if (clock.instant().isAfter(lastCaughtUpAt.plus(MAX_LAG))) {
             sink.send(
                     encoder.error(
-                            Failures.expired(
+                            ApiErrors.expired(
                                     "the watch has been behind for "
                                             + MAX_LAG.toMinutes()
                                             + " minutes: list, and watch again")));
             return false;
         }
         return sink.send(() ->
-                WatchFilter.seen(wanted.selection(), event)
-                        .map(kind -> encoder.event(kind.name(), event.object(), event.revision())));
+                WatchFilter.eventTypeFor(options.selector(), event)
+                        .map(eventType -> encoder.event(eventType.name(), event.object(), event.revision())));
     }
 }

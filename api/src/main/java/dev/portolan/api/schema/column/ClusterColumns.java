@@ -1,13 +1,13 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.Cells.AGE;
-import static dev.portolan.api.schema.column.Cells.NAME;
-import static dev.portolan.api.schema.column.Cells.join;
-import static dev.portolan.api.schema.column.Cells.number;
-import static dev.portolan.api.schema.column.Cells.orNone;
-import static dev.portolan.api.schema.column.Cells.since;
-import static dev.portolan.api.schema.column.Cells.text;
-import static dev.portolan.api.schema.column.Cells.wide;
+import static dev.portolan.api.schema.column.TableCells.AGE;
+import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.join;
+import static dev.portolan.api.schema.column.TableCells.number;
+import static dev.portolan.api.schema.column.TableCells.orNone;
+import static dev.portolan.api.schema.column.TableCells.since;
+import static dev.portolan.api.schema.column.TableCells.text;
+import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -28,7 +28,7 @@ public final class ClusterColumns {
     /**
  * Returns the default columns.
  */
-    public static List<PrinterColumn> plain() {
+    public static List<PrinterColumn> nameAndAge() {
         return List.of(NAME, AGE);
     }
 
@@ -72,7 +72,7 @@ public final class ClusterColumns {
                 since("Last Seen", 0, "Time since the last occurrence.", ClusterColumns::lastSeen),
                 text("Type", "Normal or Warning.", o -> o.text("type")),
                 text("Reason", "Machine-readable reason for the event.", o -> o.text("reason")),
-                text("Object", "Object that the event is about.", ClusterColumns::involved),
+                text("Object", "Object that the event is about.", ClusterColumns::involvedObject),
                 wide(
                         "Subobject",
                         "Field path within the object.",
@@ -87,8 +87,8 @@ public final class ClusterColumns {
     public static List<PrinterColumn> resourceQuotas() {
         return List.of(
                 NAME,
-                text("Request", "Used and allowed resource requests.", o -> quota(o, false)),
-                text("Limit", "Used and allowed resource limits.", o -> quota(o, true)),
+                text("Request", "Used and allowed resource requests.", o -> quotaUsage(o, false)),
+                text("Limit", "Used and allowed resource limits.", o -> quotaUsage(o, true)),
                 AGE);
     }
 
@@ -102,12 +102,12 @@ public final class ClusterColumns {
                                 orNone(
                                         join(
                                                 o.at("metadata", "ownerReferences"),
-                                                r ->
-                                                        r.path("kind")
+                                                owner ->
+                                                        owner.path("kind")
                                                                         .asText()
                                                                         .toLowerCase(Locale.ROOT)
                                                                 + "/"
-                                                                + r.path("name").asText()))),
+                                                                + owner.path("name").asText()))),
                 number("Revision", "Revision number.", o -> o.at("revision").asLong()),
                 AGE);
     }
@@ -121,7 +121,7 @@ public final class ClusterColumns {
                         o -> o.text("metadata", "creationTimestamp")));
     }
 
-    public static List<PrinterColumn> bindings() {
+    public static List<PrinterColumn> roleBindings() {
         return List.of(
                 NAME,
                 text(
@@ -221,7 +221,7 @@ public final class ClusterColumns {
         return event.at("series", "count").asLong(event.at("count").asLong(1));
     }
 
-    private static String involved(Document event) {
+    private static String involvedObject(Document event) {
         return event.text("involvedObject", "kind").toLowerCase(Locale.ROOT)
                 + "/"
                 + event.text("involvedObject", "name");
@@ -239,7 +239,7 @@ public final class ClusterColumns {
     /**
  * Formats {@code resource: used/hard} for the quota's {@code limits.*} entries if {@code limits} is true, or else for all other entries.
  */
-    static String quota(Document quota, boolean limits) {
+    static String quotaUsage(Document quota, boolean limits) {
         List<String> parts = new ArrayList<>();
         TreeMap<String, String> hard = new TreeMap<>(quota.textMap("status", "hard"));
         if (hard.isEmpty()) {
@@ -280,7 +280,7 @@ public final class ClusterColumns {
                             return target.has("averageUtilization")
                                     ? name
                                             + ": "
-                                            + current(autoscaler, name)
+                                            + currentUtilization(autoscaler, name)
                                             + "/"
                                             + target.path("averageUtilization").asText()
                                             + "%"
@@ -291,7 +291,7 @@ public final class ClusterColumns {
                         }));
     }
 
-    private static String current(Document autoscaler, String resource) {
+    private static String currentUtilization(Document autoscaler, String resource) {
         for (JsonNode metric : autoscaler.at("status", "currentMetrics")) {
             JsonNode utilization =
                     metric.path("resource").path("current").path("averageUtilization");

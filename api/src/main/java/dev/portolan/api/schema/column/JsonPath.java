@@ -24,9 +24,9 @@ public final class JsonPath {
 
         record Index(int index) implements Step {}
 
-        record All() implements Step {}
+        record Wildcard() implements Step {}
 
-        record Equal(JsonPath left, String right) implements Step {}
+        record EqualityFilter(JsonPath left, String right) implements Step {}
     }
 
     private final List<Step> steps;
@@ -55,15 +55,15 @@ public final class JsonPath {
                 throw new IllegalArgumentException(
                         "JSONPath \"" + text + "\": cannot read \"" + path.substring(end) + "\"");
             }
-            steps.add(step(matcher));
+            steps.add(parseStep(matcher));
             end = matcher.end();
         }
         return new JsonPath(steps);
     }
 
-    private static Step step(Matcher matcher) {
+    private static Step parseStep(Matcher matcher) {
         if (matcher.group("all") != null || "*".equals(matcher.group("field"))) {
-            return new Step.All();
+            return new Step.Wildcard();
         }
         if (matcher.group("field") != null) {
             return new Step.Name(matcher.group("field").replaceAll("\\\\(.)", "$1"));
@@ -74,7 +74,7 @@ public final class JsonPath {
         if (matcher.group("index") != null) {
             return new Step.Index(Integer.parseInt(matcher.group("index")));
         }
-        return new Step.Equal(parse(matcher.group("left").trim()), matcher.group("right"));
+        return new Step.EqualityFilter(parse(matcher.group("left").trim()), matcher.group("right"));
     }
 
     /**
@@ -91,22 +91,22 @@ public final class JsonPath {
         List<JsonNode> nodes = List.of(root);
         for (Step step : steps) {
             List<JsonNode> next = new ArrayList<>();
-            nodes.forEach(node -> follow(step, node, next));
+            nodes.forEach(node -> applyStep(step, node, next));
             nodes = next;
         }
         return nodes.stream().filter(node -> !node.isMissingNode() && !node.isNull()).toList();
     }
 
-    private static void follow(Step step, JsonNode node, List<JsonNode> found) {
+    private static void applyStep(Step step, JsonNode node, List<JsonNode> matches) {
         switch (step) {
-            case Step.Name(String name) -> found.add(node.path(name));
+            case Step.Name(String name) -> matches.add(node.path(name));
             case Step.Index(int index) ->
-                    found.add(node.path(index < 0 ? node.size() + index : index));
-            case Step.All() -> node.forEach(found::add);
-            case Step.Equal(JsonPath left, String right) -> {
+                    matches.add(node.path(index < 0 ? node.size() + index : index));
+            case Step.Wildcard() -> node.forEach(matches::add);
+            case Step.EqualityFilter(JsonPath left, String right) -> {
                 for (JsonNode item : node) {
                     if (left.first(item).map(JsonNode::asText).filter(right::equals).isPresent()) {
-                        found.add(item);
+                        matches.add(item);
                     }
                 }
             }

@@ -1,11 +1,11 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.Cells.AGE;
-import static dev.portolan.api.schema.column.Cells.NAME;
-import static dev.portolan.api.schema.column.Cells.join;
-import static dev.portolan.api.schema.column.Cells.orNone;
-import static dev.portolan.api.schema.column.Cells.text;
-import static dev.portolan.api.schema.column.Cells.wide;
+import static dev.portolan.api.schema.column.TableCells.AGE;
+import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.join;
+import static dev.portolan.api.schema.column.TableCells.orNone;
+import static dev.portolan.api.schema.column.TableCells.text;
+import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -37,13 +37,13 @@ public final class NetworkColumns {
                 wide(
                         "Selector",
                         "Labels that select the pods.",
-                        o -> Cells.map(o.at("spec", "selector"))));
+                        o -> TableCells.formatMap(o.at("spec", "selector"))));
     }
 
     public static List<PrinterColumn> endpoints() {
         return List.of(
                 NAME,
-                text("Endpoints", "Addresses that are ready.", NetworkColumns::endpoints),
+                text("Endpoints", "Addresses that are ready.", NetworkColumns::formatEndpoints),
                 AGE);
     }
 
@@ -54,7 +54,7 @@ public final class NetworkColumns {
                 text(
                         "Ports",
                         "Endpoint ports.",
-                        o -> orUnset(join(o.at("ports"), p -> p.path("port").asText("*")))),
+                        o -> orUnset(join(o.at("ports"), port -> port.path("port").asText("*")))),
                 text(
                         "Endpoints",
                         "Endpoint addresses.",
@@ -62,7 +62,7 @@ public final class NetworkColumns {
                                 orUnset(
                                         join(
                                                 o.at("endpoints"),
-                                                e -> join(e.path("addresses"), JsonNode::asText)))),
+                                                endpoint -> join(endpoint.path("addresses"), JsonNode::asText)))),
                 AGE);
     }
 
@@ -93,7 +93,7 @@ public final class NetworkColumns {
                 text(
                         "Pod-Selector",
                         "Pods that the policy applies to.",
-                        o -> Cells.selector(o.at("spec", "podSelector"))),
+                        o -> TableCells.formatSelector(o.at("spec", "podSelector"))),
                 AGE);
     }
 
@@ -103,11 +103,11 @@ public final class NetworkColumns {
             case "ExternalName" -> service.text("spec", "externalName");
             case "LoadBalancer" -> {
                 String addresses = ingressAddresses(service);
-                String all =
+                String joined =
                         addresses.isEmpty() || external.isEmpty()
                                 ? addresses + external
                                 : addresses + "," + external;
-                yield all.isEmpty() ? "<pending>" : all;
+                yield joined.isEmpty() ? "<pending>" : joined;
             }
             default -> orNone(external);
         };
@@ -132,18 +132,18 @@ public final class NetworkColumns {
                                         + port.path("protocol").asText("TCP")));
     }
 
-    private static String endpoints(Document endpoints) {
-        StringBuilder all = new StringBuilder();
+    private static String formatEndpoints(Document endpoints) {
+        StringBuilder joined = new StringBuilder();
         for (JsonNode subset : endpoints.at("subsets")) {
             for (JsonNode address : subset.path("addresses")) {
                 String ip = address.path("ip").asText();
                 for (JsonNode port : subset.path("ports")) {
-                    all.append(all.isEmpty() ? "" : ",").append(ip);
-                    all.append(':').append(port.path("port").asText());
+                    joined.append(joined.isEmpty() ? "" : ",").append(ip);
+                    joined.append(':').append(port.path("port").asText());
                 }
             }
         }
-        return orNone(all.toString());
+        return orNone(joined.toString());
     }
 
     private static String hosts(Document ingress) {

@@ -1,10 +1,10 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.Cells.AGE;
-import static dev.portolan.api.schema.column.Cells.NAME;
-import static dev.portolan.api.schema.column.Cells.orNone;
-import static dev.portolan.api.schema.column.Cells.text;
-import static dev.portolan.api.schema.column.Cells.wide;
+import static dev.portolan.api.schema.column.TableCells.AGE;
+import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.orNone;
+import static dev.portolan.api.schema.column.TableCells.text;
+import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -19,7 +19,7 @@ import java.util.List;
  * The printer columns of Pods and Nodes.
  */
 public final class PodColumns {
-    private static final String ROLE = "node-role.kubernetes.io/";
+    private static final String ROLE_LABEL_PREFIX = "node-role.kubernetes.io/";
 
     private PodColumns() {}
 
@@ -42,7 +42,7 @@ public final class PodColumns {
                         "Nominated Node",
                         "Node nominated by preemption.",
                         o -> orNone(o.text("status", "nominatedNodeName"))),
-                wide("Readiness Gates", "Passing readiness gates out of the total.", PodColumns::gates));
+                wide("Readiness Gates", "Passing readiness gates out of the total.", PodColumns::readinessGates));
     }
 
     public static List<PrinterColumn> nodes() {
@@ -51,18 +51,18 @@ public final class PodColumns {
                 text("Status", "Whether the node is ready and schedulable.", PodColumns::nodeStatus),
                 text("Roles", "Roles of the node.", PodColumns::roles),
                 AGE,
-                text("Version", "The kubelet's version.", o -> info(o, "kubeletVersion")),
+                text("Version", "The kubelet's version.", o -> nodeInfo(o, "kubeletVersion")),
                 wide(
                         "Internal-IP",
                         "Internal IP address.",
                         o -> address(o, "InternalIP")),
                 wide("External-IP", "External IP address.", o -> address(o, "ExternalIP")),
-                wide("OS-Image", "Operating system image.", o -> info(o, "osImage")),
-                wide("Kernel-Version", "Kernel version.", o -> info(o, "kernelVersion")),
+                wide("OS-Image", "Operating system image.", o -> nodeInfo(o, "osImage")),
+                wide("Kernel-Version", "Kernel version.", o -> nodeInfo(o, "kernelVersion")),
                 wide(
                         "Container-Runtime",
                         "Container runtime and version.",
-                        o -> info(o, "containerRuntimeVersion")));
+                        o -> nodeInfo(o, "containerRuntimeVersion")));
     }
 
     private static String ready(Document pod) {
@@ -97,36 +97,36 @@ public final class PodColumns {
 
     private static JsonNode restarts(Document pod, Instant now) {
         long restarts = 0;
-        String last = "";
+        String lastFinishedAt = "";
         for (JsonNode container : pod.at("status", "containerStatuses")) {
             restarts += container.path("restartCount").asLong();
-            String end = container.path("lastState").path("terminated").path("finishedAt").asText();
+            String finishedAt = container.path("lastState").path("terminated").path("finishedAt").asText();
             // RFC 3339 timestamps in UTC sort lexicographically.
-            last = end.compareTo(last) > 0 ? end : last;
+            lastFinishedAt = finishedAt.compareTo(lastFinishedAt) > 0 ? finishedAt : lastFinishedAt;
         }
-        return restarts == 0 || last.isEmpty()
+        return restarts == 0 || lastFinishedAt.isEmpty()
                 ? TextNode.valueOf(Long.toString(restarts))
                 : TextNode.valueOf(
                         restarts
                                 + " ("
-                                + Cells.age(TextNode.valueOf(last), now).asText()
+                                + TableCells.age(TextNode.valueOf(lastFinishedAt), now).asText()
                                 + " ago)");
     }
 
-    private static String gates(Document pod) {
+    private static String readinessGates(Document pod) {
         List<JsonNode> gates = pod.items("spec", "readinessGates");
-        long holding =
+        long passing =
                 gates.stream()
                         .filter(gate ->
-                                Cells.condition(pod, gate.path("conditionType").asText())
+                                TableCells.conditionStatus(pod, gate.path("conditionType").asText())
                                         .equals("True"))
                         .count();
-        return gates.isEmpty() ? Cells.NONE : holding + "/" + gates.size();
+        return gates.isEmpty() ? TableCells.NONE : passing + "/" + gates.size();
     }
 
     private static String nodeStatus(Document node) {
         String status =
-                switch (Cells.condition(node, "Ready")) {
+                switch (TableCells.conditionStatus(node, "Ready")) {
                     case "True" -> "Ready";
                     case "" -> "Unknown";
                     default -> "NotReady";
@@ -141,15 +141,15 @@ public final class PodColumns {
                 String.join(
                         ",",
                         node.labels().keySet().stream()
-                                .filter(label -> label.startsWith(ROLE))
-                                .map(label -> label.substring(ROLE.length()))
+                                .filter(label -> label.startsWith(ROLE_LABEL_PREFIX))
+                                .map(label -> label.substring(ROLE_LABEL_PREFIX.length()))
                                 .sorted()
                                 .toList()));
     }
 
-    private static String info(Document node, String field) {
+    private static String nodeInfo(Document node, String field) {
         String value = node.text("status", "nodeInfo", field);
-        return value.isEmpty() ? Cells.UNKNOWN : value;
+        return value.isEmpty() ? TableCells.UNKNOWN : value;
     }
 
     private static String address(Document node, String type) {
@@ -158,6 +158,6 @@ public final class PodColumns {
                 return address.path("address").asText();
             }
         }
-        return Cells.NONE;
+        return TableCells.NONE;
     }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.Cells.AGE;
-import static dev.portolan.api.schema.column.Cells.NAME;
-import static dev.portolan.api.schema.column.Cells.join;
-import static dev.portolan.api.schema.column.Cells.text;
-import static dev.portolan.api.schema.column.Cells.wide;
+import static dev.portolan.api.schema.column.TableCells.AGE;
+import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.join;
+import static dev.portolan.api.schema.column.TableCells.text;
+import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -18,7 +18,7 @@ import java.util.List;
  * The printer columns of PersistentVolumes, PersistentVolumeClaims and StorageClasses.
  */
 public final class StorageColumns {
-    private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
+    private static final String DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
 
     private StorageColumns() {}
 
@@ -34,7 +34,7 @@ public final class StorageColumns {
                 text(
                         "Access Modes",
                         "Access modes of the bound volume.",
-                        o -> modes(o.at("status", "accessModes"))),
+                        o -> formatAccessModes(o.at("status", "accessModes"))),
                 text(
                         "StorageClass",
                         "Requested StorageClass.",
@@ -54,7 +54,7 @@ public final class StorageColumns {
                 text(
                         "Access Modes",
                         "Access modes of the volume.",
-                        o -> modes(o.at("spec", "accessModes"))),
+                        o -> formatAccessModes(o.at("spec", "accessModes"))),
                 text(
                         "Reclaim Policy",
                         "Action taken when the volume is released.",
@@ -71,7 +71,7 @@ public final class StorageColumns {
                 wide("VolumeMode", "Filesystem or Block.", o -> o.text("spec", "volumeMode")));
     }
 
-    public static List<PrinterColumn> classes() {
+    public static List<PrinterColumn> storageClasses() {
         return List.of(
                 new PrinterColumn(
                         "Name",
@@ -102,7 +102,7 @@ public final class StorageColumns {
                 : object.text("status", "phase");
     }
 
-    private static String modes(JsonNode modes) {
+    private static String formatAccessModes(JsonNode modes) {
         return join(
                 modes,
                 mode ->
@@ -124,7 +124,7 @@ public final class StorageColumns {
     }
 
     private static String className(Document object) {
-        boolean isDefault = "true".equals(object.annotations().get(DEFAULT_CLASS));
+        boolean isDefault = "true".equals(object.annotations().get(DEFAULT_CLASS_ANNOTATION));
         return isDefault ? object.name() + " (default)" : object.name();
     }
 

@@ -1,13 +1,13 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.Cells.AGE;
-import static dev.portolan.api.schema.column.Cells.NAME;
-import static dev.portolan.api.schema.column.Cells.join;
-import static dev.portolan.api.schema.column.Cells.number;
-import static dev.portolan.api.schema.column.Cells.selector;
-import static dev.portolan.api.schema.column.Cells.since;
-import static dev.portolan.api.schema.column.Cells.text;
-import static dev.portolan.api.schema.column.Cells.wide;
+import static dev.portolan.api.schema.column.TableCells.AGE;
+import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.join;
+import static dev.portolan.api.schema.column.TableCells.number;
+import static dev.portolan.api.schema.column.TableCells.formatSelector;
+import static dev.portolan.api.schema.column.TableCells.since;
+import static dev.portolan.api.schema.column.TableCells.text;
+import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -40,7 +40,7 @@ public final class WorkloadColumns {
             wide(
                     "Selector",
                     "Labels that select the pods.",
-                    o -> selector(o.at("spec", "selector")));
+                    o -> formatSelector(o.at("spec", "selector")));
 
     private WorkloadColumns() {}
 
@@ -51,11 +51,11 @@ public final class WorkloadColumns {
                 number(
                         "Up-to-date",
                         "Pods that have the newest template.",
-                        o -> status(o, "updatedReplicas")),
+                        o -> statusCount(o, "updatedReplicas")),
                 number(
                         "Available",
                         "Pods that have been ready for minReadySeconds.",
-                        o -> status(o, "availableReplicas")),
+                        o -> statusCount(o, "availableReplicas")),
                 AGE,
                 CONTAINERS,
                 IMAGES,
@@ -75,8 +75,8 @@ public final class WorkloadColumns {
         return List.of(
                 NAME,
                 number("Desired", "Desired number of pods.", WorkloadColumns::replicas),
-                number("Current", "Pods that exist.", o -> status(o, "replicas")),
-                number("Ready", "Pods that are ready.", o -> status(o, "readyReplicas")),
+                number("Current", "Pods that exist.", o -> statusCount(o, "replicas")),
+                number("Ready", "Pods that are ready.", o -> statusCount(o, "readyReplicas")),
                 AGE,
                 CONTAINERS,
                 IMAGES,
@@ -87,15 +87,15 @@ public final class WorkloadColumns {
         return List.of(
                 NAME,
                 number("Desired", "Desired number of pods.", WorkloadColumns::replicas),
-                number("Current", "Pods that exist.", o -> status(o, "replicas")),
-                number("Ready", "Pods that are ready.", o -> status(o, "readyReplicas")),
+                number("Current", "Pods that exist.", o -> statusCount(o, "replicas")),
+                number("Ready", "Pods that are ready.", o -> statusCount(o, "readyReplicas")),
                 AGE,
                 CONTAINERS,
                 IMAGES,
                 wide(
                         "Selector",
                         "Labels that select the pods.",
-                        o -> Cells.map(o.at("spec", "selector"))));
+                        o -> TableCells.formatMap(o.at("spec", "selector"))));
     }
 
     public static List<PrinterColumn> daemonSets() {
@@ -104,24 +104,24 @@ public final class WorkloadColumns {
                 number(
                         "Desired",
                         "Nodes that should run a pod.",
-                        o -> status(o, "desiredNumberScheduled")),
+                        o -> statusCount(o, "desiredNumberScheduled")),
                 number(
                         "Current",
                         "Nodes that run a pod.",
-                        o -> status(o, "currentNumberScheduled")),
-                number("Ready", "Pods that are ready.", o -> status(o, "numberReady")),
+                        o -> statusCount(o, "currentNumberScheduled")),
+                number("Ready", "Pods that are ready.", o -> statusCount(o, "numberReady")),
                 number(
                         "Up-to-date",
                         "Pods that have the newest template.",
-                        o -> status(o, "updatedNumberScheduled")),
+                        o -> statusCount(o, "updatedNumberScheduled")),
                 number(
                         "Available",
                         "Pods that have been ready for minReadySeconds.",
-                        o -> status(o, "numberAvailable")),
+                        o -> statusCount(o, "numberAvailable")),
                 text(
                         "Node Selector",
                         "Labels that nodes must have.",
-                        o -> Cells.map(o.at("spec", "template", "spec", "nodeSelector"))),
+                        o -> TableCells.formatMap(o.at("spec", "template", "spec", "nodeSelector"))),
                 AGE,
                 CONTAINERS,
                 IMAGES,
@@ -156,7 +156,7 @@ public final class WorkloadColumns {
                 text(
                         "Timezone",
                         "The time zone of the schedule.",
-                        o -> Cells.orNone(o.text("spec", "timeZone"))),
+                        o -> TableCells.orNone(o.text("spec", "timeZone"))),
                 text(
                         "Suspend",
                         "Whether new jobs are suspended.",
@@ -171,11 +171,11 @@ public final class WorkloadColumns {
                 wide(
                         "Containers",
                         "Names of each container in the template.",
-                        o -> join(cronContainers(o), c -> c.path("name").asText())),
+                        o -> join(cronContainers(o), container -> container.path("name").asText())),
                 wide(
                         "Images",
                         "Images referenced by each container.",
-                        o -> join(cronContainers(o), c -> c.path("image").asText())));
+                        o -> join(cronContainers(o), container -> container.path("image").asText())));
     }
 
     private static JsonNode cronContainers(Document object) {
@@ -184,54 +184,54 @@ public final class WorkloadColumns {
 
     private static String containers(Document object, String field) {
         return join(
-                object.at("spec", "template", "spec", "containers"), c -> c.path(field).asText());
+                object.at("spec", "template", "spec", "containers"), container -> container.path(field).asText());
     }
 
     private static long replicas(Document object) {
         return object.at("spec", "replicas").asLong(1);
     }
 
-    private static long status(Document object, String field) {
+    private static long statusCount(Document object, String field) {
         return object.at("status", field).asLong();
     }
 
-    private static String ready(Document object, String wanted) {
-        return status(object, "readyReplicas") + "/" + object.at("spec", wanted).asLong(1);
+    private static String ready(Document object, String desiredField) {
+        return statusCount(object, "readyReplicas") + "/" + object.at("spec", desiredField).asLong(1);
     }
 
     private static String completions(Document job) {
-        long succeeded = status(job, "succeeded");
-        JsonNode wanted = job.at("spec", "completions");
-        if (wanted.isNumber()) {
-            return succeeded + "/" + wanted.asLong();
+        long succeeded = statusCount(job, "succeeded");
+        JsonNode desired = job.at("spec", "completions");
+        if (desired.isNumber()) {
+            return succeeded + "/" + desired.asLong();
         }
         long parallelism = job.at("spec", "parallelism").asLong(1);
         return parallelism > 1 ? succeeded + "/1 of " + parallelism : succeeded + "/1";
     }
 
     private static String jobStatus(Document job) {
-        if (Cells.condition(job, "Complete").equals("True")) {
+        if (TableCells.conditionStatus(job, "Complete").equals("True")) {
             return "Complete";
         }
-        if (Cells.condition(job, "Failed").equals("True")) {
+        if (TableCells.conditionStatus(job, "Failed").equals("True")) {
             return "Failed";
         }
         if (job.has("metadata", "deletionTimestamp")) {
             return "Terminating";
         }
-        return Cells.condition(job, "Suspended").equals("True") ? "Suspended" : "Running";
+        return TableCells.conditionStatus(job, "Suspended").equals("True") ? "Suspended" : "Running";
     }
 
     private static JsonNode jobDuration(Document job, Instant now) {
-        return time(job.at("status", "startTime"))
+        return parseTime(job.at("status", "startTime"))
                 .map(start ->
                         Duration.between(
-                                start, time(job.at("status", "completionTime")).orElse(now)))
-                .map(duration -> TextNode.valueOf(Cells.duration(duration)))
+                                start, parseTime(job.at("status", "completionTime")).orElse(now)))
+                .map(duration -> TextNode.valueOf(TableCells.formatDuration(duration)))
                 .orElse(TextNode.valueOf(""));
     }
 
-    private static Optional<Instant> time(JsonNode time) {
+    private static Optional<Instant> parseTime(JsonNode time) {
         try {
             return time.isTextual()
                     ? Optional.of(OffsetDateTime.parse(time.asText()).toInstant())

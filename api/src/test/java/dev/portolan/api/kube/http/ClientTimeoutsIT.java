@@ -3,13 +3,13 @@ package dev.portolan.api.kube.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.api.Endpoint;
+import dev.portolan.api.ServingEndpoint;
 import dev.portolan.api.HttpsListener;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.Identity;
+import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -91,10 +91,10 @@ class ClientTimeoutsIT {
     }
 
     private HttpClientRequest open(HttpVersion version, ClientTimeouts timeouts) {
-        Endpoint endpoint = Endpoint.of("127.0.0.1", 0, AUTHORITY);
-        var admin = new Identity("admin", List.of(Identity.ADMINISTRATORS));
+        ServingEndpoint endpoint = ServingEndpoint.of("127.0.0.1", 0, AUTHORITY);
+        var admin = new UserIdentity("admin", List.of(UserIdentity.ADMINISTRATORS));
         var endless =
-                new Answer.Chunked(List.of(), Stream.generate(() -> new byte[64 << 10]).iterator());
+                new ApiResponse.Chunked(List.of(), Stream.generate(() -> new byte[64 << 10]).iterator());
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,
@@ -103,13 +103,13 @@ class ClientTimeoutsIT {
                         request -> {
                             ClientConnection.of(request).beginRequest(admin);
                             var exchange =
-                                    new Exchange(
+                                    new ApiExchange(
                                             vertx.getOrCreateContext(),
                                             request,
-                                            endpoint.flow().open(admin, "").orElseThrow(),
+                                            endpoint.flowControl().open(admin, "").orElseThrow(),
                                             RequestAudit.NONE,
                                             timeouts);
-                            RequestBody body = exchange.read(true);
+                            RequestBody body = exchange.readBody(true);
                             Thread.startVirtualThread(() -> {
                                 exchange.serve(body, _ -> endless);
                                 served.countDown();

@@ -45,10 +45,10 @@ class ProtobufBodyTest {
                                                                         .setHostNetwork(false)
                                                                         .setAutomountServiceAccountToken(
                                                                                 false)
-                                                                        .addVolumes(scratch()))))
+                                                                        .addVolumes(scratchVolume()))))
                         .build();
 
-        assertThat(ProtobufBody.read(body("apps/v1", "Deployment", deployment)))
+        assertThat(ProtobufBody.decode(body("apps/v1", "Deployment", deployment)))
                 .isEqualTo(
                         Json.mapper()
                                 .readTree(
@@ -72,7 +72,7 @@ class ProtobufBodyTest {
                                                 Meta.Time.newBuilder().setSeconds(1767225600)))
                         .putData("key", ByteString.copyFromUtf8("value"))
                         .build();
-        assertThat(ProtobufBody.read(body("v1", "Secret", secret)))
+        assertThat(ProtobufBody.decode(body("v1", "Secret", secret)))
                 .isEqualTo(
                         Json.mapper()
                                 .readTree(
@@ -88,42 +88,42 @@ class ProtobufBodyTest {
                                         .addPorts(port(0, 8080, ""))
                                         .addPorts(port(1, 0, "http")))
                         .build();
-        assertThat(ProtobufBody.read(body("v1", "Service", service)).at("/spec/ports"))
+        assertThat(ProtobufBody.decode(body("v1", "Service", service)).at("/spec/ports"))
                 .isEqualTo(
                         Json.mapper()
                                 .readTree("[{\"targetPort\": 8080}, {\"targetPort\": \"http\"}]"));
     }
 
     @Test
-    void readsTheOptionsOfADeletionInEveryGroup() {
+    void readsDeleteOptionsInAnyGroup() {
         Meta.DeleteOptions options =
                 Meta.DeleteOptions.newBuilder().setPropagationPolicy("Orphan").build();
 
         assertThat(
-                        ProtobufBody.read(body("apps/v1", "DeleteOptions", options))
+                        ProtobufBody.decode(body("apps/v1", "DeleteOptions", options))
                                 .path("propagationPolicy")
                                 .asText())
                 .isEqualTo("Orphan");
     }
 
     @Test
-    void refusesWhatIsNotOfItsForm() {
+    void rejectsMalformedBodiesAndUnknownKinds() {
         assertThatThrownBy(() ->
-                        ProtobufBody.read("{}".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
+                        ProtobufBody.decode("{}".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("k8s");
-        assertThatThrownBy(() -> ProtobufBody.read(new byte[] {'k', '8', 's', 0, 10, 99}))
+        assertThatThrownBy(() -> ProtobufBody.decode(new byte[] {'k', '8', 's', 0, 10, 99}))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("does not parse");
         assertThatThrownBy(() ->
-                        ProtobufBody.read(
+                        ProtobufBody.decode(
                                 body("example.com/v1", "Thing", Meta.Time.getDefaultInstance())))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("Thing");
     }
 
     @Test
-    void theFileIsWhatTheGeneratorMakes() throws IOException {
+    void bundledDescriptorsAreUpToDate() throws IOException {
         try (InputStream in =
                 new GZIPInputStream(
                         ProtobufKinds.class.getResourceAsStream(ProtobufKinds.RESOURCE))) {
@@ -133,7 +133,7 @@ class ProtobufBodyTest {
         }
     }
 
-    private static V1.Volume scratch() {
+    private static V1.Volume scratchVolume() {
         return V1.Volume.newBuilder()
                 .setName("scratch")
                 .setVolumeSource(

@@ -33,7 +33,7 @@ import java.util.zip.GZIPOutputStream;
  * The generator of the descriptor set that {@link ProtobufKinds} loads. The descriptors come from the Kubernetes Java client.
  */
 final class ProtobufDescriptors {
-    private static final List<FileDescriptor> WANTED =
+    private static final List<FileDescriptor> INCLUDED_FILES =
             List.of(
                     Runtime.getDescriptor(),
                     Meta.getDescriptor(),
@@ -68,14 +68,14 @@ final class ProtobufDescriptors {
  */
     static FileDescriptorSet generate() {
         Set<FileDescriptor> ordered = new LinkedHashSet<>();
-        WANTED.forEach(file -> add(file, ordered));
+        INCLUDED_FILES.forEach(file -> addWithDependencies(file, ordered));
         FileDescriptorSet.Builder set = FileDescriptorSet.newBuilder();
         ordered.forEach(file -> set.addFile(file.toProto()));
         return set.build();
     }
 
-    private static void add(FileDescriptor file, Set<FileDescriptor> ordered) {
-        file.getDependencies().forEach(needed -> add(needed, ordered));
+    private static void addWithDependencies(FileDescriptor file, Set<FileDescriptor> ordered) {
+        file.getDependencies().forEach(dependency -> addWithDependencies(dependency, ordered));
         ordered.add(file);
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ContinueTokenTest {
     @Test
-    void goesOnAfterTheObjectItNames() {
+    void resumesAfterTheLastObjectSent() {
         ContinueToken token =
                 ContinueToken.parse(
                         ContinueToken.after(key("b", "m"), new Revision(42)).toString());
@@ -28,7 +28,7 @@ class ContinueTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "!!", "MS94L2EvYg"})
-    void refusesWhatItDidNotGive(String text) {
+    void rejectsMalformedTokens(String text) {
         assertThatThrownBy(() -> ContinueToken.parse(text)).isInstanceOf(ApiException.class);
     }
 

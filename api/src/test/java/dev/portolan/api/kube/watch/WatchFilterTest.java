@@ -3,8 +3,8 @@ package dev.portolan.api.kube.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.kube.query.FieldSelector;
-import dev.portolan.api.kube.query.LabelSelectorText;
-import dev.portolan.api.kube.query.Selection;
+import dev.portolan.api.kube.query.LabelSelectorParser;
+import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Optional;
 
 class WatchFilterTest {
-    private static final Selection EDGE =
-            new Selection(LabelSelectorText.parse("tier=edge"), FieldSelector.EVERYTHING);
+    private static final ListSelector EDGE =
+            new ListSelector(LabelSelectorParser.parse("tier=edge"), FieldSelector.EVERYTHING);
 
     @ParameterizedTest
     @CsvSource(
@@ -37,16 +37,16 @@ class WatchFilterTest {
                     DELETED  | edge | edge | DELETED
                     DELETED  | data | data | -
                     """)
-    void tellsWhatAChangeIsToASelection(
-            WatchEvent.Type type, String tierBefore, String tierNow, WatchEvent.Type seen) {
+    void translatesEventsWhenObjectsStartOrStopMatching(
+            WatchEvent.Type type, String tierBefore, String tierNow, WatchEvent.Type expectedType) {
         WatchEvent event =
                 new WatchEvent(
                         type,
                         new Revision(2),
                         object(tierNow),
                         Optional.ofNullable(tierBefore).map(WatchFilterTest::object));
-        assertThat(WatchFilter.seen(EDGE, event)).isEqualTo(Optional.ofNullable(seen));
-        assertThat(WatchFilter.seen(Selection.EVERYTHING, event)).contains(type);
+        assertThat(WatchFilter.eventTypeFor(EDGE, event)).isEqualTo(Optional.ofNullable(expectedType));
+        assertThat(WatchFilter.eventTypeFor(ListSelector.EVERYTHING, event)).contains(type);
     }
 
     private static StoredObject object(String tier) {

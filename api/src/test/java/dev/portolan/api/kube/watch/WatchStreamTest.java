@@ -2,14 +2,14 @@ package dev.portolan.api.kube.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.api.SystemObjects;
-import dev.portolan.api.kube.protocol.Answer;
+import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.EventSource;
+import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.api.security.Identity;
-import dev.portolan.control.MemoryStore;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.control.InMemoryStore;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -31,8 +31,8 @@ class WatchStreamTest {
 
     @Test
     void expiresAWatchThatIsReadTooSlowly() throws InterruptedException {
-        try (var store = new MemoryStore()) {
-            new SystemObjects(store, () -> now, new Random(1))
+        try (var store = new InMemoryStore()) {
+            new SystemObjectInitializer(store, () -> now, new Random(1))
                     .ensureNamespaces(List.of("a", "b", "c"));
             ServedKind kind =
                     KindRegistry.federation().byType(ResourceType.NAMESPACES).orElseThrow();
@@ -45,10 +45,10 @@ class WatchStreamTest {
                             "",
                             "",
                             new byte[0],
-                            Identity.administrator("root"));
+                            UserIdentity.administrator("root"));
             var watch =
-                    (Answer.Stream)
-                            new Watches(store, () -> now).watch(kind, Namespace.NONE, request);
+                    (ApiResponse.Stream)
+                            new WatchHandler(store, () -> now).watch(kind, Namespace.NONE, request);
             watch.source().run(new SlowClient());
         }
         assertThat(events)
@@ -60,7 +60,7 @@ class WatchStreamTest {
     /**
  * A client that takes three minutes to read each event, and disconnects after three events.
  */
-    private final class SlowClient implements EventSource.EventSink {
+    private final class SlowClient implements WatchEventSource.Sink {
         @Override
         public boolean send(Supplier<Optional<byte[]>> encoder) {
             encoder.get().map(Document::parse).ifPresent(events::add);

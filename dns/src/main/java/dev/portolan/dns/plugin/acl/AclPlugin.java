@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.acl;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.RequestCounter;
@@ -22,9 +22,9 @@ final class AclPlugin implements Plugin {
     /**
  * Extended DNS Error codes (RFC 8914 §4.16 and §4.18).
  */
-    private static final int BLOCKED = 15;
+    private static final int EDE_BLOCKED = 15;
 
-    private static final int FILTERED = 17;
+    private static final int EDE_FILTERED = 17;
 
     private final List<AclRule> rules;
     private final RequestCounter allowed;
@@ -44,12 +44,12 @@ final class AclPlugin implements Plugin {
         this.dropped = counter(registry, view, "dropped");
     }
 
-    private static RequestCounter counter(MeterRegistry registry, String view, String fate) {
+    private static RequestCounter counter(MeterRegistry registry, String view, String outcome) {
         return new RequestCounter(
                 registry,
                 view,
-                "coredns_acl_" + fate + "_requests",
-                "Queries that were " + fate + ".");
+                "coredns_acl_" + outcome + "_requests",
+                "Queries that were " + outcome + ".");
     }
 
     @Override
@@ -58,7 +58,7 @@ final class AclPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
         byte[] client = request.client().getAddress().getAddress();
         for (AclRule rule : rules) {
@@ -66,14 +66,14 @@ final class AclPlugin implements Plugin {
             if (zone.isPresent()) {
                 Optional<Action> action = rule.decide(request.query().type(), client);
                 if (action.isPresent()) {
-                    return answer(action.get(), zone.get(), request, next);
+                    return applyAction(action.get(), zone.get(), request, next);
                 }
             }
         }
-        return answer(Action.ALLOW, DomainName.ROOT, request, next);
+        return applyAction(Action.ALLOW, DomainName.ROOT, request, next);
     }
 
-    private Reply answer(Action action, DomainName zone, Request request, Handler next) {
+    private Reply applyAction(Action action, DomainName zone, Request request, QueryHandler next) {
         return switch (action) {
             case ALLOW -> {
                 allowed.increment(request);
@@ -81,20 +81,20 @@ final class AclPlugin implements Plugin {
             }
             case BLOCK -> {
                 blocked.increment(request, zone);
-                yield refusal(ResponseCode.REFUSED, BLOCKED);
+                yield refusal(ResponseCode.REFUSED, EDE_BLOCKED);
             }
             case FILTER -> {
                 filtered.increment(request, zone);
-                yield refusal(ResponseCode.NOERROR, FILTERED);
+                yield refusal(ResponseCode.NOERROR, EDE_FILTERED);
             }
             case DROP -> {
                 dropped.increment(request, zone);
-                yield Reply.silence(name());
+                yield Reply.drop(name());
             }
         };
     }
 
-    private Reply refusal(int code, int reason) {
-        return Reply.bare(code, 0, name(), "").with(EdnsOption.extendedError(reason, ""));
+    private Reply refusal(int code, int extendedErrorCode) {
+        return Reply.empty(code, 0, name(), "").with(EdnsOption.extendedError(extendedErrorCode, ""));
     }
 }

@@ -32,7 +32,7 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
  * @param networks the client networks to match, or empty for all
  */
     record Policy(Action action, BitSet types, List<Cidr> networks) {
-        boolean fits(int type, byte[] client) {
+        boolean matches(int type, byte[] client) {
             if (!types.isEmpty() && !types.get(type)) {
                 return false;
             }
@@ -66,7 +66,7 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
  */
     Optional<Action> decide(int type, byte[] client) {
         for (Policy policy : policies) {
-            if (policy.fits(type, client)) {
+            if (policy.matches(type, client)) {
                 return Optional.of(policy.action());
             }
         }

@@ -2,11 +2,11 @@ package dev.portolan.dns.plugin.acl;
 
 import dev.portolan.discovery.Cidr;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.acl.AclRule.Action;
 import dev.portolan.dns.plugin.acl.AclRule.Policy;
 
@@ -22,7 +22,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code acl [ZONES...] { allow|block|filter|drop [type TYPES...] [net NETWORKS...] }}.
  */
 public final class AclSetup implements PluginSetup {
-    private static final String ALL = "*";
+    private static final String WILDCARD = "*";
 
     @Override
     public String name() {
@@ -36,74 +36,74 @@ public final class AclSetup implements PluginSetup {
                         .map(directive ->
                                 new AclRule(
                                         input.zonesOrBlock(directive.args()),
-                                        directive.block().stream().map(AclSetup::policy).toList()))
+                                        directive.block().stream().map(AclSetup::parsePolicy).toList()))
                         .toList();
         return Optional.of(
-                new AclPlugin(rules, input.services().registry(), input.parts().viewName()));
+                new AclPlugin(rules, input.services().registry(), input.context().viewName()));
     }
 
-    private static Policy policy(Directive line) {
-        Action action = action(line);
-        List<Token> types = new ArrayList<>();
-        List<Token> networks = new ArrayList<>();
-        for (int at = 0; at < line.args().size(); ) {
-            Token section = line.args().get(at);
-            int end = at + 1;
-            while (end < line.args().size() && !isSection(line.args().get(end))) {
+    private static Policy parsePolicy(Directive line) {
+        Action action = parseAction(line);
+        List<CorefileToken> types = new ArrayList<>();
+        List<CorefileToken> networks = new ArrayList<>();
+        for (int start = 0; start < line.args().size(); ) {
+            CorefileToken section = line.args().get(start);
+            int end = start + 1;
+            while (end < line.args().size() && !isSectionKeyword(line.args().get(end))) {
                 end++;
             }
-            if (!isSection(section)) {
-                throw Words.problem(
+            if (!isSectionKeyword(section)) {
+                throw DirectiveArguments.error(
                         section, "unexpected token '" + section.text() + "'; expect 'type | net'");
             }
-            if (end == at + 1) {
-                throw Words.problem(
+            if (end == start + 1) {
+                throw DirectiveArguments.error(
                         section, "no token specified in '" + section.text() + "' section");
             }
-            List<Token> words = line.args().subList(at + 1, end);
-            (section.text().equalsIgnoreCase("type") ? types : networks).addAll(words);
-            at = end;
+            List<CorefileToken> tokens = line.args().subList(start + 1, end);
+            (section.text().equalsIgnoreCase("type") ? types : networks).addAll(tokens);
+            start = end;
         }
-        return new Policy(action, types(types), networks(networks));
+        return new Policy(action, parseTypes(types), parseNetworks(networks));
     }
 
-    private static Action action(Directive line) {
-        return switch (line.word().toLowerCase(Locale.ROOT)) {
+    private static Action parseAction(Directive line) {
+        return switch (line.keyword().toLowerCase(Locale.ROOT)) {
             case "allow" -> Action.ALLOW;
             case "block" -> Action.BLOCK;
             case "filter" -> Action.FILTER;
             case "drop" -> Action.DROP;
             default ->
-                    throw line.problem(
+                    throw line.error(
                             "unexpected token '"
-                                    + line.word()
+                                    + line.keyword()
                                     + "'; expect 'allow', 'block', 'filter' or 'drop'");
         };
     }
 
-    private static boolean isSection(Token word) {
-        return word.text().equalsIgnoreCase("type") || word.text().equalsIgnoreCase("net");
+    private static boolean isSectionKeyword(CorefileToken token) {
+        return token.text().equalsIgnoreCase("type") || token.text().equalsIgnoreCase("net");
     }
 
-    private static BitSet types(List<Token> words) {
+    private static BitSet parseTypes(List<CorefileToken> tokens) {
         var types = new BitSet();
-        for (Token word : words) {
-            if (word.text().equals(ALL)) {
+        for (CorefileToken token : tokens) {
+            if (token.text().equals(WILDCARD)) {
                 return new BitSet();
             }
-            int type = Type.value(word.text());
-            if (type < 0 || !Type.string(type).equals(word.text())) {
-                throw Words.problem(
-                        word, "unexpected token '" + word.text() + "'; expect legal QTYPE");
+            int type = Type.value(token.text());
+            if (type < 0 || !Type.string(type).equals(token.text())) {
+                throw DirectiveArguments.error(
+                        token, "unexpected token '" + token.text() + "'; expect legal QTYPE");
             }
             types.set(type);
         }
         return types;
     }
 
-    private static List<Cidr> networks(List<Token> words) {
-        return words.stream().anyMatch(word -> word.text().equals(ALL))
+    private static List<Cidr> parseNetworks(List<CorefileToken> tokens) {
+        return tokens.stream().anyMatch(token -> token.text().equals(WILDCARD))
                 ? List.of()
-                : words.stream().map(Words::network).toList();
+                : tokens.stream().map(DirectiveArguments::network).toList();
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.any;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.Request;
@@ -28,16 +28,16 @@ public final class AnySetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        input.bare();
-        return Optional.of(new Any());
+        input.requireNoArguments();
+        return Optional.of(new AnyPlugin());
     }
 
-    private static final class Any implements Plugin {
-        private static final long TTL = 8482;
-        private static final ResourceRecord OBSOLETE =
+    private static final class AnyPlugin implements Plugin {
+        private static final long TTL_SECONDS = 8482;
+        private static final ResourceRecord HINFO_ANSWER =
                 ResourceRecord.of(
                         new HINFORecord(
-                                Name.root, DClass.IN, TTL, "ANY obsoleted", "See RFC 8482"));
+                                Name.root, DClass.IN, TTL_SECONDS, "ANY obsoleted", "See RFC 8482"));
 
         @Override
         public String name() {
@@ -45,16 +45,16 @@ public final class AnySetup implements PluginSetup {
         }
 
         @Override
-        public long version() {
+        public long cacheVersion() {
             return 0;
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
             return request.query().type() == RecordType.ANY
-                    ? Reply.bare(ResponseCode.NOERROR, 0, name(), "")
+                    ? Reply.empty(ResponseCode.NOERROR, 0, name(), "")
                             .withSections(
-                                    List.of(OBSOLETE.withOwner(request.query().name())),
+                                    List.of(HINFO_ANSWER.withOwner(request.query().name())),
                                     List.of(),
                                     List.of())
                     : next.handle(request);

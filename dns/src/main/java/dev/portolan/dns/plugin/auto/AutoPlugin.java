@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.auto;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.file.ZoneOfFile;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.plugin.file.ZoneFileLoader;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
@@ -16,14 +16,14 @@ import java.util.Optional;
  * The {@code auto} plugin. Answers from the zone files found in the configured directories, and refuses a name that a directive covers but no file does.
  */
 final class AutoPlugin implements Plugin {
-    private final List<Served> folders;
+    private final List<ServedDirectory> directories;
 
     /**
  * The directory of one {@code auto} directive.
  * @param zones the directive's zones; names outside them are not served, even if the directory has a file for them
  */
-    record Served(List<DomainName> zones, ZoneFolder folder, ZoneReplies replies) {
-        boolean wants(DomainName name) {
+    record ServedDirectory(List<DomainName> zones, ZoneDirectory directory, ZoneResponder responder) {
+        boolean covers(DomainName name) {
             for (DomainName zone : zones) {
                 if (name.isWithin(zone)) {
                     return true;
@@ -33,8 +33,8 @@ final class AutoPlugin implements Plugin {
         }
     }
 
-    AutoPlugin(List<Served> folders) {
-        this.folders = List.copyOf(folders);
+    AutoPlugin(List<ServedDirectory> directories) {
+        this.directories = List.copyOf(directories);
     }
 
     @Override
@@ -43,18 +43,18 @@ final class AutoPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
-        boolean isWanted = false;
-        for (Served served : folders) {
-            if (served.wants(name)) {
-                isWanted = true;
-                Optional<ZoneOfFile> source = served.folder().zones().find(name);
+        boolean isCovered = false;
+        for (ServedDirectory entry : directories) {
+            if (entry.covers(name)) {
+                isCovered = true;
+                Optional<ZoneFileLoader> source = entry.directory().zones().find(name);
                 if (source.isPresent()) {
-                    return served.replies().reply(request, source.get().zone(), next);
+                    return entry.responder().respond(request, source.get().zone(), next);
                 }
             }
         }
-        return isWanted ? Reply.failure(ResponseCode.REFUSED, name(), "") : next.handle(request);
+        return isCovered ? Reply.failure(ResponseCode.REFUSED, name(), "") : next.handle(request);
     }
 }

@@ -1,14 +1,14 @@
 package dev.portolan.dns.plugin.auto;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.Repeated;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.file.FileSetup;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
 
 import java.nio.file.Path;
@@ -30,69 +30,69 @@ public final class AutoSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<AutoPlugin.Served> folders = new ArrayList<>();
+        List<AutoPlugin.ServedDirectory> directories = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            folders.add(folder(input, directive));
+            directories.add(setUpDirectory(input, directive));
         }
-        return Optional.of(new AutoPlugin(folders));
+        return Optional.of(new AutoPlugin(directories));
     }
 
-    private AutoPlugin.Served folder(SetupInput input, Directive directive) {
+    private AutoPlugin.ServedDirectory setUpDirectory(SetupInput input, Directive directive) {
         Optional<Path> path = Optional.empty();
-        ZoneFileNames names = ZoneFileNames.DEFAULT;
-        Duration reload = FileSetup.DEFAULT_RELOAD;
+        ZoneFilePattern filePattern = ZoneFilePattern.DEFAULT;
+        Duration reload = FileSetup.DEFAULT_RELOAD_INTERVAL;
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "directory" -> {
                     if (line.args().size() != 1 && line.args().size() != 3) {
                         throw line.wrongArguments();
                     }
-                    path = Optional.of(input.path(line.args().getFirst().text()));
+                    path = Optional.of(input.resolvePath(line.args().getFirst().text()));
                     if (line.args().size() == 3) {
-                        names = names(line.args().get(1), line.args().get(2));
+                        filePattern = parseFilePattern(line.args().get(1), line.args().get(2));
                     }
                 }
                 case "reload" -> {
-                    line.onlyWord();
-                    reload = Words.duration(line.args().getFirst());
+                    line.singleArg();
+                    reload = DirectiveArguments.duration(line.args().getFirst());
                 }
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
                 // itself.
                 case "upstream" -> {}
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
         if (path.isEmpty()) {
-            throw directive.problem("directory is required");
+            throw directive.error("directory is required");
         }
-        var folder = new ZoneFolder(path.get(), names, input.parts().zoneChanges());
-        Duration pause = reload;
-        input.parts().beforeServing(folder::look);
-        input.parts()
-                .task(() -> {
-                    folder.zones()
+        var directory = new ZoneDirectory(path.get(), filePattern, input.context().zoneChanges());
+        Duration reloadInterval = reload;
+        input.context().beforeServing(directory::rescan);
+        input.context()
+                .addTask(() -> {
+                    directory.zones()
                             .values()
-                            .forEach(zone -> input.parts().zoneChanges().changed(zone.origin()));
-                    return Repeated.every(pause, "dns-auto", folder::look);
+                            .forEach(zone -> input.context().zoneChanges().publish(zone.origin()));
+                    return PeriodicPluginTask.every(reloadInterval, "dns-auto", directory::rescan);
                 });
-        return new AutoPlugin.Served(
+        return new AutoPlugin.ServedDirectory(
                 input.zonesOrBlock(directive.args()),
-                folder,
-                new ZoneReplies(name(), fallthrough, input.rules()));
+                directory,
+                new ZoneResponder(name(), fallthrough, input.rules()));
     }
 
-    private static ZoneFileNames names(Token pattern, Token origin) {
+    private static ZoneFilePattern parseFilePattern(CorefileToken pattern, CorefileToken origin) {
         try {
             Pattern compiled = Pattern.compile(pattern.text());
             if (compiled.matcher("").groupCount() == 0) {
-                throw Words.problem(
+                throw DirectiveArguments.error(
                         pattern, "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
             }
-            return new ZoneFileNames(compiled, origin.text());
+            return new ZoneFilePattern(compiled, origin.text());
         } catch (PatternSyntaxException e) {
-            throw Words.problem(pattern, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(pattern, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.autopath;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -21,10 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * The {@code autopath} plugin. If a query name ends in the client's first search domain and does not resolve, the plugin tries the remaining domains. It returns the first result behind a CNAME from the original name.
  */
 final class AutopathPlugin implements Plugin {
-    private static final int MAX_NAME = 255;
+    private static final int MAX_NAME_BYTES = 255;
 
     private final List<DomainName> zones;
-    private final SearchPath search;
+    private final SearchPath searchPath;
     private final MeterRegistry registry;
     private final Map<String, Counter> successes = new ConcurrentHashMap<>();
 
@@ -32,9 +32,9 @@ final class AutopathPlugin implements Plugin {
  * Creates the plugin.
  * @param zones the zones in which to complete the search path
  */
-    AutopathPlugin(List<DomainName> zones, SearchPath search, MeterRegistry registry) {
+    AutopathPlugin(List<DomainName> zones, SearchPath searchPath, MeterRegistry registry) {
         this.zones = List.copyOf(zones);
-        this.search = search;
+        this.searchPath = searchPath;
         this.registry = registry;
     }
 
@@ -44,28 +44,28 @@ final class AutopathPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        DomainName asked = request.query().name();
-        if (zones.stream().noneMatch(asked::isWithin)) {
+    public Reply serve(Request request, QueryHandler next) {
+        DomainName queryName = request.query().name();
+        if (zones.stream().noneMatch(queryName::isWithin)) {
             return next.handle(request);
         }
-        List<DomainName> path = search.of(request);
-        if (path.isEmpty() || !asked.isWithin(path.getFirst()) || asked.equals(path.getFirst())) {
+        List<DomainName> path = searchPath.domainsFor(request);
+        if (path.isEmpty() || !queryName.isWithin(path.getFirst()) || queryName.equals(path.getFirst())) {
             return next.handle(request);
         }
-        String[] shortName = asked.labelsBelow(path.getFirst()).toArray(String[]::new);
+        String[] shortName = queryName.labelsBelow(path.getFirst()).toArray(String[]::new);
         Reply first = next.handle(request);
-        if (isFound(first)) {
-            return found(request, first);
+        if (endsSearch(first)) {
+            return completeSearch(request, first);
         }
-        int length = asked.length() - path.getFirst().length();
+        int shortNameBytes = queryName.length() - path.getFirst().length();
         for (DomainName zone : path.subList(1, path.size())) {
-            if (length + zone.length() <= MAX_NAME) {
+            if (shortNameBytes + zone.length() <= MAX_NAME_BYTES) {
                 DomainName name = DomainName.below(zone, shortName);
-                var query = request.query().about(name, request.query().type());
+                var query = request.query().withQuestion(name, request.query().type());
                 Reply reply = next.handle(request.withQuery(query));
-                if (isFound(reply)) {
-                    return found(request, reply);
+                if (endsSearch(reply)) {
+                    return completeSearch(request, reply);
                 }
             }
         }
@@ -75,7 +75,7 @@ final class AutopathPlugin implements Plugin {
     /**
  * Returns true if the response is final. This includes NODATA, at which the client would also stop, and REFUSED.
  */
-    private static boolean isFound(Reply reply) {
+    private static boolean endsSearch(Reply reply) {
         return switch (reply.code()) {
             case ResponseCode.NXDOMAIN,
                     ResponseCode.SERVFAIL,
@@ -86,21 +86,21 @@ final class AutopathPlugin implements Plugin {
         };
     }
 
-    private Reply found(Request request, Reply reply) {
-        successes.computeIfAbsent(request.server(), this::counter).increment();
-        DomainName asked = request.query().name();
-        List<ResourceRecord> found = reply.answers();
-        if (found.isEmpty() || found.stream().anyMatch(record -> record.owner().equals(asked))) {
+    private Reply completeSearch(Request request, Reply reply) {
+        successes.computeIfAbsent(request.server(), this::registerCounter).increment();
+        DomainName queryName = request.query().name();
+        List<ResourceRecord> records = reply.answers();
+        if (records.isEmpty() || records.stream().anyMatch(record -> record.owner().equals(queryName))) {
             return reply;
         }
-        ResourceRecord first = found.getFirst();
-        List<ResourceRecord> answers = new ArrayList<>(found.size() + 1);
-        answers.add(ResourceRecord.name(asked, RecordType.CNAME, first.ttl(), first.owner()));
-        answers.addAll(found);
+        ResourceRecord first = records.getFirst();
+        List<ResourceRecord> answers = new ArrayList<>(records.size() + 1);
+        answers.add(ResourceRecord.name(queryName, RecordType.CNAME, first.ttl(), first.owner()));
+        answers.addAll(records);
         return reply.withSections(answers, reply.authority(), reply.additional());
     }
 
-    private Counter counter(String server) {
+    private Counter registerCounter(String server) {
         return Counter.builder("coredns_autopath_success")
                 .description("Queries for which a name was found on the search path.")
                 .tag("server", server)

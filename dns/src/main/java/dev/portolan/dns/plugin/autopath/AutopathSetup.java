@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.autopath;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.kubernetes.ServedCluster;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class AutopathSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(AutopathSetup.class);
-    private static final Path OWN = Path.of("/etc/resolv.conf");
+    private static final Path HOST_RESOLV_CONF = Path.of("/etc/resolv.conf");
 
     @Override
     public String name() {
@@ -33,64 +33,64 @@ public final class AutopathSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        List<Token> args = directive.args();
+        Directive directive = input.singleDirective();
+        List<CorefileToken> args = directive.args();
         if (args.isEmpty()) {
-            throw directive.problem("no resolv-conf specified");
+            throw directive.error("no resolv-conf specified");
         }
         if (!directive.block().isEmpty()) {
-            throw directive.unknown(directive.block().getFirst());
+            throw directive.unknownProperty(directive.block().getFirst());
         }
         List<DomainName> zones = input.zonesOrBlock(args.subList(0, args.size() - 1));
-        String from = args.getLast().text();
+        String source = args.getLast().text();
         SearchPath path;
-        if (from.equals("@kubernetes")) {
-            path = ofPods(input.parts().offered(ServedCluster.class));
-        } else if (from.startsWith("@")) {
-            throw directive.problem(
-                    "plugin \"" + from.substring(1) + "\" provides no search path; use @kubernetes or a resolv.conf file");
+        if (source.equals("@kubernetes")) {
+            path = fromKubernetes(input.context().shared(ServedCluster.class));
+        } else if (source.startsWith("@")) {
+            throw directive.error(
+                    "plugin \"" + source.substring(1) + "\" provides no search path; use @kubernetes or a resolv.conf file");
         } else {
-            path = ofFile(directive, input.path(from));
+            path = fromResolvConf(directive, input.resolvePath(source));
         }
         return Optional.of(new AutopathPlugin(zones, path, input.services().registry()));
     }
 
-    private static SearchPath ofFile(Directive directive, Path file) {
+    private static SearchPath fromResolvConf(Directive directive, Path file) {
         try {
             List<DomainName> path = SearchPath.read(file);
-            List<DomainName> whole = path.isEmpty() ? path : SearchPath.andNone(path);
-            return request -> whole;
+            List<DomainName> fullPath = path.isEmpty() ? path : SearchPath.withRoot(path);
+            return request -> fullPath;
         } catch (IOException | IllegalArgumentException e) {
-            throw directive.problem("failed to parse \"" + file + "\": " + e);
+            throw directive.error("failed to parse \"" + file + "\": " + e);
         }
     }
 
     /**
  * Returns the search path of client pods: the cluster domains for the pod's namespace, then this host's domains.
  */
-    private static SearchPath ofPods(Supplier<Optional<ServedCluster>> cluster) {
-        List<DomainName> node = ofNode();
-        return request -> ofPod(cluster.get(), request, node);
+    private static SearchPath fromKubernetes(Supplier<Optional<ServedCluster>> cluster) {
+        List<DomainName> hostDomains = hostSearchPath();
+        return request -> podSearchPath(cluster.get(), request, hostDomains);
     }
 
-    private static List<DomainName> ofPod(
-            Optional<ServedCluster> cluster, Request request, List<DomainName> node) {
+    private static List<DomainName> podSearchPath(
+            Optional<ServedCluster> cluster, Request request, List<DomainName> hostDomains) {
         List<DomainName> path = new ArrayList<>();
         cluster.ifPresent(served ->
                 path.addAll(
                         served.searchPath(request.client().getAddress(), request.query().name())));
         if (!path.isEmpty()) {
-            path.addAll(node);
+            path.addAll(hostDomains);
         }
         return path;
     }
 
-    private static List<DomainName> ofNode() {
+    private static List<DomainName> hostSearchPath() {
         try {
-            return SearchPath.andNone(SearchPath.read(OWN));
+            return SearchPath.withRoot(SearchPath.read(HOST_RESOLV_CONF));
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
-                    "event=dns.autopath.no-search-path file={} reason=\"{}\"", OWN, e.getMessage());
+                    "event=dns.autopath.no-search-path file={} reason=\"{}\"", HOST_RESOLV_CONF, e.getMessage());
             return List.of(DomainName.ROOT);
         }
     }

@@ -18,7 +18,7 @@ interface SearchPath {
 /**
  * Returns the client's search domains in order, or an empty list if they are unknown.
  */
-    List<DomainName> of(Request request);
+    List<DomainName> domainsFor(Request request);
 
     /**
  * Reads the search domains from a {@code resolv.conf} file. The last {@code search} or {@code domain} line wins.
@@ -39,7 +39,7 @@ interface SearchPath {
     /**
  * Appends the root domain, so that the last attempt uses the name without a suffix.
  */
-    static List<DomainName> andNone(List<DomainName> path) {
+    static List<DomainName> withRoot(List<DomainName> path) {
         List<DomainName> all = new ArrayList<>(path);
         all.add(DomainName.ROOT);
         return List.copyOf(all);

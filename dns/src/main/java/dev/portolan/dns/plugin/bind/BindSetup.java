@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.bind;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,63 +34,63 @@ public final class BindSetup implements PluginSetup {
         List<String> addresses = new ArrayList<>();
         for (Directive directive : input.directives()) {
             if (directive.args().isEmpty()) {
-                throw directive.problem("at least one address or interface name is expected");
+                throw directive.error("at least one address or interface name is expected");
             }
-            List<String> chosen = addresses(directive.args());
+            List<String> selected = resolveAddresses(directive.args());
             for (Directive line : directive.block()) {
-                if (!line.word().equals("except")) {
-                    throw directive.unknown(line);
+                if (!line.keyword().equals("except")) {
+                    throw directive.unknownProperty(line);
                 }
                 if (line.args().isEmpty()) {
-                    throw line.problem("at least one address or interface must be given to except");
+                    throw line.error("at least one address or interface must be given to except");
                 }
-                chosen.removeAll(addresses(line.args()));
+                selected.removeAll(resolveAddresses(line.args()));
             }
-            addresses.addAll(chosen);
+            addresses.addAll(selected);
         }
         if (addresses.isEmpty()) {
             log.warn(
                     "event=dns.bind.nowhere line={} detail=\"no address is left to listen on\"",
                     input.directives().getFirst().name().line());
         }
-        input.parts().bind(addresses.stream().distinct().toList());
+        input.context().bind(addresses.stream().distinct().toList());
         return Optional.empty();
     }
 
-    private static List<String> addresses(List<Token> words) {
+    private static List<String> resolveAddresses(List<CorefileToken> tokens) {
         List<String> addresses = new ArrayList<>();
-        for (Token word : words) {
-            addresses.addAll(addresses(word));
+        for (CorefileToken token : tokens) {
+            addresses.addAll(resolveAddresses(token));
         }
         return addresses;
     }
 
-    private static List<String> addresses(Token word) {
+    private static List<String> resolveAddresses(CorefileToken token) {
         try {
-            NetworkInterface device = NetworkInterface.getByName(word.text());
-            if (device != null) {
-                return device.inetAddresses().map(address -> text(address, device)).toList();
+            NetworkInterface networkInterface = NetworkInterface.getByName(token.text());
+            if (networkInterface != null) {
+                return networkInterface.inetAddresses().map(address -> format(address, networkInterface)).toList();
             }
         } catch (SocketException e) {
-            throw Words.problem(word, "cannot read the addresses of " + word.text() + ": " + e);
+            throw DirectiveArguments.error(token, "cannot read the addresses of " + token.text() + ": " + e);
         }
         return List.of(
-                IpLiteral.text(
-                        IpLiteral.parse(word.text())
+                IpLiteral.format(
+                        IpLiteral.parse(token.text())
                                 .orElseThrow(() ->
-                                        Words.problem(
-                                                word,
+                                        DirectiveArguments.error(
+                                                token,
                                                 "not a valid IP address or interface name: "
-                                                        + word.text()))));
+                                                        + token.text()))));
     }
 
     /**
  * Formats an address. A link-local IPv6 address gets the interface name as its scope.
  */
-    private static String text(InetAddress address, NetworkInterface device) {
-        String text = IpLiteral.text(address.getAddress());
+    private static String format(InetAddress address, NetworkInterface networkInterface) {
+        String text = IpLiteral.format(address.getAddress());
         return address.isLinkLocalAddress() && address.getAddress().length == 16
-                ? text + "%" + device.getName()
+                ? text + "%" + networkInterface.getName()
                 : text;
     }
 }

@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.util.Optional;
 
@@ -15,10 +15,10 @@ public final class BufsizeSetup implements PluginSetup {
     /**
  * The size that DNS Flag Day 2020 recommends to avoid IP fragmentation.
  */
-    private static final int DEFAULT = 1232;
+    private static final int DEFAULT_BYTES = 1232;
 
-    private static final int LEAST = 512;
-    private static final int MOST = 4096;
+    private static final int MIN_BYTES = 512;
+    private static final int MAX_BYTES = 4096;
 
     @Override
     public String name() {
@@ -27,15 +27,15 @@ public final class BufsizeSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (directive.args().size() > 1 || !directive.block().isEmpty()) {
             throw directive.wrongArguments();
         }
         int bytes =
                 directive.args().isEmpty()
-                        ? DEFAULT
-                        : Words.number(directive.args().getFirst(), LEAST, MOST);
-        input.parts().terms(terms -> terms.withPayload(bytes));
+                        ? DEFAULT_BYTES
+                        : DirectiveArguments.integer(directive.args().getFirst(), MIN_BYTES, MAX_BYTES);
+        input.context().configureBlock(current -> current.withMaxUdpBytes(bytes));
         return Optional.empty();
     }
 }

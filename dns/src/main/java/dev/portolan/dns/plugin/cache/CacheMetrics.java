@@ -30,12 +30,12 @@ record CacheMetrics(
             String server,
             List<String> zones,
             String view,
-            ReplyStore store) {
+            CachedResponseStore store) {
         Tags tags = Tags.of("server", server, "zones", String.join(",", zones), "view", view);
         Tags success = tags.and("type", "success");
         Tags denial = tags.and("type", "denial");
-        gauge(registry, store.success(), success);
-        gauge(registry, store.denial(), denial);
+        registerSizeGauge(registry, store.success(), success);
+        registerSizeGauge(registry, store.denial(), denial);
         return new CacheMetrics(
                 registry.counter("coredns_cache_requests", tags),
                 registry.counter("coredns_cache_hits", success),
@@ -47,23 +47,23 @@ record CacheMetrics(
                 registry.counter("coredns_cache_evictions", denial));
     }
 
-    void hit(ReplyClass replyClass) {
-        (replyClass == ReplyClass.POSITIVE ? successHits : denialHits).increment();
+    void recordHit(CacheCategory cacheCategory) {
+        (cacheCategory == CacheCategory.POSITIVE ? successHits : denialHits).increment();
     }
 
-    void evicted(ReplyClass replyClass) {
-        (replyClass == ReplyClass.POSITIVE ? successEvictions : denialEvictions).increment();
+    void recordEviction(CacheCategory cacheCategory) {
+        (cacheCategory == CacheCategory.POSITIVE ? successEvictions : denialEvictions).increment();
     }
 
     /**
  * Registers the gauge, replacing one that still refers to the cache from before a Corefile reload.
  */
-    private static void gauge(MeterRegistry registry, ReplyCache cache, Tags tags) {
-        Gauge before = registry.find("coredns_cache_entries").tags(tags).gauge();
-        if (before != null) {
-            registry.remove(before);
+    private static void registerSizeGauge(MeterRegistry registry, ResponseLruCache cache, Tags tags) {
+        Gauge previous = registry.find("coredns_cache_entries").tags(tags).gauge();
+        if (previous != null) {
+            registry.remove(previous);
         }
-        Gauge.builder("coredns_cache_entries", cache, ReplyCache::size)
+        Gauge.builder("coredns_cache_entries", cache, ResponseLruCache::size)
                 .tags(tags)
                 .register(registry);
     }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.cache;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.RepeatCounter;
+import dev.portolan.dns.plugin.CacheHitCounter;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 
@@ -31,21 +31,21 @@ import java.util.function.Function;
 /**
  * The {@code cache} plugin. Caches responses for their TTL, including negative ones (RFC 2308). Optionally prefetches popular entries and serves stale ones (RFC 8767). Client-specific responses are never cached.
  */
-final class CachePlugin implements Plugin, RepeatCounter {
+final class CachePlugin implements Plugin, CacheHitCounter {
     /**
  * The limit on concurrent background refreshes. Further refreshes are skipped.
  */
-    static final int MAX_REFRESHES = 1024;
+    static final int MAX_BACKGROUND_REFRESHES = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CachePlugin.class);
-    private static final int STANDARD = 0;
+    private static final int OPCODE_QUERY = 0;
 
     /**
  * The context needed to fetch a response from the next plugin and cache it.
  */
-    private record Lookup(Request request, ReplyCache.Key key, Handler next, CacheMetrics count) {
-        Lookup inBackground() {
-            return new Lookup(request.inBackground(), key, next, count);
+    private record CacheLookup(Request request, ResponseLruCache.Key key, QueryHandler next, CacheMetrics counters) {
+        CacheLookup inBackground() {
+            return new CacheLookup(request.forBackgroundTask(), key, next, counters);
         }
     }
 
@@ -53,10 +53,10 @@ final class CachePlugin implements Plugin, RepeatCounter {
     private final InstantSource clock;
     private final MeterRegistry registry;
     private final String view;
-    private final ReplyStore store;
-    private final Map<String, CacheMetrics> metrics = new ConcurrentHashMap<>();
-    private final Function<String, CacheMetrics> registering = this::register;
-    private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
+    private final CachedResponseStore store;
+    private final Map<String, CacheMetrics> metricsByServer = new ConcurrentHashMap<>();
+    private final Function<String, CacheMetrics> metricsFactory = this::registerMetrics;
+    private final Semaphore refreshPermits = new Semaphore(MAX_BACKGROUND_REFRESHES);
 
     /**
  * Creates the plugin with an empty cache.
@@ -67,7 +67,7 @@ final class CachePlugin implements Plugin, RepeatCounter {
         this.clock = clock;
         this.registry = registry;
         this.view = view;
-        this.store = new ReplyStore(settings);
+        this.store = new CachedResponseStore(settings);
     }
 
     @Override
@@ -79,16 +79,16 @@ final class CachePlugin implements Plugin, RepeatCounter {
  * Returns a constant, because client-specific responses pass through this plugin uncached.
  */
     @Override
-    public long clientVersion() {
+    public long clientCacheVersion() {
         return 0;
     }
 
     @Override
-    public void repeated(Request request) {
+    public void countCacheHit(Request request) {
         if (covers(request.query().name())) {
-            CacheMetrics count = metrics(request.server());
-            count.requests().increment();
-            count.misses().increment();
+            CacheMetrics counters = metrics(request.server());
+            counters.requests().increment();
+            counters.misses().increment();
         }
     }
 
@@ -101,42 +101,42 @@ final class CachePlugin implements Plugin, RepeatCounter {
  * Returns true if the cache holds an unexpired response to the query.
  */
     @Override
-    public boolean answersAtOnce(Request request) {
+    public boolean answersWithoutBlocking(Request request) {
         Query query = request.query();
-        if (query.opcode() != STANDARD || !covers(query.name())) {
+        if (query.opcode() != OPCODE_QUERY || !covers(query.name())) {
             return false;
         }
-        long now = clock.millis();
-        Optional<KeptReply> found = store.find(ReplyCache.Key.of(query), now);
-        return found.isPresent() && found.get().left(now) > 0;
+        long nowMillis = clock.millis();
+        Optional<ResponseCacheEntry> cached = store.find(ResponseLruCache.Key.of(query), nowMillis);
+        return cached.isPresent() && cached.get().remainingSeconds(nowMillis) > 0;
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
-        if (query.opcode() != STANDARD || !covers(query.name())) {
+        if (query.opcode() != OPCODE_QUERY || !covers(query.name())) {
             return next.handle(request);
         }
-        CacheMetrics count = metrics(request.server());
-        count.requests().increment();
-        var key = ReplyCache.Key.of(query);
-        long now = clock.millis();
-        Optional<KeptReply> found = store.find(key, now);
-        if (found.isEmpty()) {
-            count.misses().increment();
-            return shownTo(query, fetch(new Lookup(request, key, next, count), false).reply());
+        CacheMetrics counters = metrics(request.server());
+        counters.requests().increment();
+        var key = ResponseLruCache.Key.of(query);
+        long nowMillis = clock.millis();
+        Optional<ResponseCacheEntry> cached = store.find(key, nowMillis);
+        if (cached.isEmpty()) {
+            counters.misses().increment();
+            return maskAdFlag(query, fetch(new CacheLookup(request, key, next, counters), false).reply());
         }
-        KeptReply kept = found.get();
-        count.hit(kept.replyClass());
-        long left = kept.left(now);
-        if (left <= 0) {
-            return expired(new Lookup(request, key, next, count), kept);
+        ResponseCacheEntry entry = cached.get();
+        counters.recordHit(entry.cacheCategory());
+        long remainingSeconds = entry.remainingSeconds(nowMillis);
+        if (remainingSeconds <= 0) {
+            return serveExpired(new CacheLookup(request, key, next, counters), entry);
         }
-        if (isPopular(kept, left, now) && kept.beginRefresh(now)) {
-            refreshLater(new Lookup(request, key, next, count), kept, fresh -> {});
+        if (shouldPrefetch(entry, remainingSeconds, nowMillis) && entry.tryBeginRefresh(nowMillis)) {
+            refreshInBackground(new CacheLookup(request, key, next, counters), entry, fresh -> {});
         }
-        long ttl = settings.keepTtl() ? kept.ttl() : left;
-        return kept.give(query.name(), ttl, mayBeAuthentic(query), false);
+        long ttl = settings.keepTtl() ? entry.ttlSeconds() : remainingSeconds;
+        return entry.render(query.name(), ttl, acceptsAdFlag(query), false);
     }
 
     private boolean covers(DomainName name) {
@@ -148,75 +148,75 @@ final class CachePlugin implements Plugin, RepeatCounter {
         return false;
     }
 
-    private boolean isPopular(KeptReply kept, long left, long now) {
+    private boolean shouldPrefetch(ResponseCacheEntry entry, long remainingSeconds, long nowMillis) {
         CacheSettings.Prefetch prefetch = settings.prefetch();
-        return prefetch.hits() > 0
-                && kept.used(now, prefetch.gap().toMillis()) >= prefetch.hits()
-                && left * 100 <= kept.ttl() * prefetch.percentage() + 99;
+        return prefetch.minHits() > 0
+                && entry.recordHit(nowMillis, prefetch.maxGap().toMillis()) >= prefetch.minHits()
+                && remainingSeconds * 100 <= entry.ttlSeconds() * prefetch.percentage() + 99;
     }
 
     /**
  * Queries the next plugin and caches the response. Always sets the AD flag, so that the entry can also serve clients that request it.
- * @param refresh whether the response may replace an existing entry
+ * @param isRefresh whether the response may replace an existing entry
  */
-    private ReplyStore.Outcome fetch(Lookup lookup, boolean refresh) {
+    private CachedResponseStore.PutResult fetch(CacheLookup lookup, boolean isRefresh) {
         Request request = lookup.request();
         Query query = request.query();
         Reply reply =
-                lookup.next().handle(request.withQuery(query.with(Flags.AUTHENTIC_DATA, true)));
-        ReplyStore.Outcome outcome =
-                store.keep(lookup.key(), query, reply, clock.millis(), refresh);
-        if (outcome.evicted()) {
-            lookup.count().evicted(outcome.replyClass());
+                lookup.next().handle(request.withQuery(query.withFlag(HeaderFlags.AUTHENTIC_DATA, true)));
+        CachedResponseStore.PutResult putResult =
+                store.put(lookup.key(), query, reply, clock.millis(), isRefresh);
+        if (putResult.evicted()) {
+            lookup.counters().recordEviction(putResult.cacheCategory());
         }
-        return outcome;
+        return putResult;
     }
 
-    private Reply expired(Lookup lookup, KeptReply kept) {
-        CacheSettings.Stale stale = settings.stale();
+    private Reply serveExpired(CacheLookup lookup, ResponseCacheEntry entry) {
+        CacheSettings.ServeStale stale = settings.stale();
         Query query = lookup.request().query();
-        Optional<Reply> fresh = stale.verify() ? verified(lookup, kept) : Optional.empty();
+        Optional<Reply> fresh = stale.verify() ? revalidate(lookup, entry) : Optional.empty();
         if (fresh.isPresent()) {
-            return shownTo(query, fresh.get());
+            return maskAdFlag(query, fresh.get());
         }
-        if (!stale.verify() && kept.beginRefresh(clock.millis())) {
-            refreshLater(lookup, kept, later -> {});
+        if (!stale.verify() && entry.tryBeginRefresh(clock.millis())) {
+            refreshInBackground(lookup, entry, ignored -> {});
         }
-        lookup.count().servedStale().increment();
-        long ttl = stale.ttl() == 0 && settings.keepTtl() ? kept.ttl() : stale.ttl();
-        return kept.give(query.name(), ttl, mayBeAuthentic(query), true);
+        lookup.counters().servedStale().increment();
+        long ttl = stale.ttlSeconds() == 0 && settings.keepTtl() ? entry.ttlSeconds() : stale.ttlSeconds();
+        return entry.render(query.name(), ttl, acceptsAdFlag(query), true);
     }
 
     /**
  * Refreshes an expired entry for {@code serve_stale verify}. Returns empty if the refresh fails or times out, or is skipped because another is in flight or has just failed.
  */
-    private Optional<Reply> verified(Lookup lookup, KeptReply kept) {
-        CacheSettings.Stale stale = settings.stale();
-        boolean alone = stale.verifyTimeout().isPositive() || stale.recheck().isPositive();
-        if (alone && !kept.beginRefresh(clock.millis())) {
+    private Optional<Reply> revalidate(CacheLookup lookup, ResponseCacheEntry entry) {
+        CacheSettings.ServeStale stale = settings.stale();
+        boolean singleFlight = stale.verifyTimeout().isPositive() || stale.recheckInterval().isPositive();
+        if (singleFlight && !entry.tryBeginRefresh(clock.millis())) {
             return Optional.empty();
         }
         if (stale.verifyTimeout().isZero()) {
-            return refresh(lookup, kept);
+            return refresh(lookup, entry);
         }
         var result = new CompletableFuture<Optional<Reply>>();
-        refreshLater(lookup, kept, result::complete);
+        refreshInBackground(lookup, entry, result::complete);
         return await(result, stale.verifyTimeout());
     }
 
     /**
  * Fetches a replacement for an entry. Returns empty if the stale entry is preferable to the new response.
  */
-    private Optional<Reply> refresh(Lookup lookup, KeptReply kept) {
-        boolean expired = kept.left(clock.millis()) <= 0;
-        boolean renewed = false;
+    private Optional<Reply> refresh(CacheLookup lookup, ResponseCacheEntry entry) {
+        boolean expired = entry.remainingSeconds(clock.millis()) <= 0;
+        boolean refreshed = false;
         try {
-            ReplyStore.Outcome outcome = fetch(lookup, true);
-            renewed = !expired || store.replaces(kept, outcome);
-            return renewed ? Optional.of(outcome.reply()) : Optional.empty();
+            CachedResponseStore.PutResult putResult = fetch(lookup, true);
+            refreshed = !expired || store.supersedes(entry, putResult);
+            return refreshed ? Optional.of(putResult.reply()) : Optional.empty();
         } finally {
-            long recheck = settings.stale().recheck().toMillis();
-            kept.endRefresh(renewed ? Long.MIN_VALUE : clock.millis() + recheck);
+            long recheckMillis = settings.stale().recheckInterval().toMillis();
+            entry.endRefresh(refreshed ? Long.MIN_VALUE : clock.millis() + recheckMillis);
         }
     }
 
@@ -224,22 +224,22 @@ final class CachePlugin implements Plugin, RepeatCounter {
  * Runs {@link #refresh} on a virtual thread, unless too many refreshes are in flight.
  * @param whenDone receives the result, or empty if the refresh was skipped or failed
  */
-    private void refreshLater(Lookup lookup, KeptReply kept, Consumer<Optional<Reply>> whenDone) {
-        if (!refreshes.tryAcquire()) {
-            kept.endRefresh(Long.MIN_VALUE);
+    private void refreshInBackground(CacheLookup lookup, ResponseCacheEntry entry, Consumer<Optional<Reply>> whenDone) {
+        if (!refreshPermits.tryAcquire()) {
+            entry.endRefresh(Long.MIN_VALUE);
             whenDone.accept(Optional.empty());
             return;
         }
-        lookup.count().prefetched().increment();
-        Lookup later = lookup.inBackground();
+        lookup.counters().prefetched().increment();
+        CacheLookup backgroundLookup = lookup.inBackground();
         Thread.startVirtualThread(() -> {
             Optional<Reply> fresh = Optional.empty();
             try {
-                fresh = refresh(later, kept);
+                fresh = refresh(backgroundLookup, entry);
             } catch (RuntimeException e) {
-                log.warn("event=dns.cache.refresh-failed name={}", later.key().name(), e);
+                log.warn("event=dns.cache.refresh-failed name={}", backgroundLookup.key().name(), e);
             } finally {
-                refreshes.release();
+                refreshPermits.release();
                 whenDone.accept(fresh);
             }
         });
@@ -257,24 +257,24 @@ final class CachePlugin implements Plugin, RepeatCounter {
         }
     }
 
-    private static Reply shownTo(Query query, Reply reply) {
-        return mayBeAuthentic(query) || (reply.flags() & Flags.AUTHENTIC_DATA) == 0
+    private static Reply maskAdFlag(Query query, Reply reply) {
+        return acceptsAdFlag(query) || (reply.flags() & HeaderFlags.AUTHENTIC_DATA) == 0
                 ? reply
-                : reply.with(Flags.AUTHENTIC_DATA, false);
+                : reply.withFlag(HeaderFlags.AUTHENTIC_DATA, false);
     }
 
     /**
  * Returns true if the query sets DO or AD, so that the response may carry the AD flag (RFC 6840 §5.7).
  */
-    private static boolean mayBeAuthentic(Query query) {
-        return query.dnssecOk() || (query.flags() & Flags.AUTHENTIC_DATA) != 0;
+    private static boolean acceptsAdFlag(Query query) {
+        return query.dnssecOk() || (query.flags() & HeaderFlags.AUTHENTIC_DATA) != 0;
     }
 
     private CacheMetrics metrics(String server) {
-        return metrics.computeIfAbsent(server, registering);
+        return metricsByServer.computeIfAbsent(server, metricsFactory);
     }
 
-    private CacheMetrics register(String server) {
+    private CacheMetrics registerMetrics(String server) {
         List<String> zones = settings.zones().stream().map(DomainName::lowerCase).toList();
         return CacheMetrics.register(registry, server, zones, view, store);
     }

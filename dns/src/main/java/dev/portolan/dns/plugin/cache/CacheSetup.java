@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.cache;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.time.Duration;
@@ -18,12 +18,12 @@ import java.util.Optional;
 public final class CacheSetup implements PluginSetup {
     private static final int SHARDS = 256;
     private static final int DEFAULT_CAPACITY = 39 * SHARDS;
-    private static final int LEAST_CAPACITY = 4 * SHARDS;
-    private static final long MAX_TTL = 3600;
-    private static final long MAX_DENIAL_TTL = 1800;
-    private static final long MIN_TTL = 5;
-    private static final Duration SERVFAIL = Duration.ofSeconds(5);
-    private static final Duration MAX_SERVFAIL = Duration.ofMinutes(5);
+    private static final int MIN_CAPACITY = 4 * SHARDS;
+    private static final long DEFAULT_MAX_TTL_SECONDS = 3600;
+    private static final long DEFAULT_MAX_DENIAL_TTL_SECONDS = 1800;
+    private static final long DEFAULT_MIN_TTL_SECONDS = 5;
+    private static final Duration DEFAULT_SERVFAIL_TTL = Duration.ofSeconds(5);
+    private static final Duration MAX_SERVFAIL_TTL = Duration.ofMinutes(5);
 
     @Override
     public String name() {
@@ -32,57 +32,57 @@ public final class CacheSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        var options = new Options();
-        List<Token> zones = directive.args();
+        Directive directive = input.singleDirective();
+        var options = new OptionsParser();
+        List<CorefileToken> zones = directive.args();
         if (!zones.isEmpty() && isNumber(zones.getFirst().text())) {
-            int ttl = Words.number(zones.getFirst(), 1, Integer.MAX_VALUE);
+            int ttl = DirectiveArguments.integer(zones.getFirst(), 1, Integer.MAX_VALUE);
             options.success = options.success.withMaxTtl(ttl);
             options.denial = options.denial.withMaxTtl(ttl);
             zones = zones.subList(1, zones.size());
         }
         for (Directive line : directive.block()) {
-            options.read(directive, line, input);
+            options.parseLine(directive, line, input);
         }
         var plugin =
                 new CachePlugin(
                         options.settings(input.zonesOrBlock(zones)),
                         input.services().clock(),
                         input.services().registry(),
-                        input.parts().viewName());
+                        input.context().viewName());
         return Optional.of(plugin);
     }
 
     /**
  * Collects the options in the directive's block, line by line.
  */
-    private static final class Options {
-        private CacheSettings.Kind success =
-                new CacheSettings.Kind(DEFAULT_CAPACITY, MAX_TTL, MIN_TTL, List.of());
-        private CacheSettings.Kind denial =
-                new CacheSettings.Kind(DEFAULT_CAPACITY, MAX_DENIAL_TTL, MIN_TTL, List.of());
-        private Duration servfail = SERVFAIL;
+    private static final class OptionsParser {
+        private CacheSettings.Retention success =
+                new CacheSettings.Retention(DEFAULT_CAPACITY, DEFAULT_MAX_TTL_SECONDS, DEFAULT_MIN_TTL_SECONDS, List.of());
+        private CacheSettings.Retention denial =
+                new CacheSettings.Retention(DEFAULT_CAPACITY, DEFAULT_MAX_DENIAL_TTL_SECONDS, DEFAULT_MIN_TTL_SECONDS, List.of());
+        private Duration servfailTtl = DEFAULT_SERVFAIL_TTL;
         private boolean keepTtl;
-        private CacheSettings.Prefetch prefetch = CacheSettings.Prefetch.NEVER;
-        private Optional<CacheSettings.Stale> stale = Optional.empty();
-        private Optional<Directive> policy = Optional.empty();
+        private CacheSettings.Prefetch prefetch = CacheSettings.Prefetch.DISABLED;
+        private Optional<CacheSettings.ServeStale> stale = Optional.empty();
+        private Optional<Directive> stalePolicyLine = Optional.empty();
 
-        void read(Directive directive, Directive line, SetupInput input) {
-            switch (line.word()) {
-                case "success" -> success = kind(line, success);
-                case "denial" -> denial = kind(line, denial);
-                case "prefetch" -> prefetch = prefetch(line);
-                case "serve_stale" -> stale = Optional.of(StaleWords.read(line, input.rules()));
+        void parseLine(Directive directive, Directive line, SetupInput input) {
+            switch (line.keyword()) {
+                case "success" -> success = parseRetention(line, success);
+                case "denial" -> denial = parseRetention(line, denial);
+                case "prefetch" -> prefetch = parsePrefetch(line);
+                case "serve_stale" -> stale = Optional.of(ServeStaleParser.parse(line, input.rules()));
                 case "serve_stale_policy" -> {
-                    if (policy.isPresent()) {
-                        throw line.problem("serve_stale_policy can only be specified once");
+                    if (stalePolicyLine.isPresent()) {
+                        throw line.error("serve_stale_policy can only be specified once");
                     }
-                    if (!line.onlyWord().equalsIgnoreCase("prefer_positive")) {
-                        throw line.problem("invalid serve_stale_policy: " + line.onlyWord());
+                    if (!line.singleArg().equalsIgnoreCase("prefer_positive")) {
+                        throw line.error("invalid serve_stale_policy: " + line.singleArg());
                     }
-                    policy = Optional.of(line);
+                    stalePolicyLine = Optional.of(line);
                 }
-                case "servfail" -> servfail = servfail(line);
+                case "servfail" -> servfailTtl = parseServfailTtl(line);
                 case "disable" -> disable(line, input);
                 case "keepttl" -> {
                     if (!line.args().isEmpty()) {
@@ -90,7 +90,7 @@ public final class CacheSetup implements PluginSetup {
                     }
                     keepTtl = true;
                 }
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
 
@@ -98,28 +98,28 @@ public final class CacheSetup implements PluginSetup {
             if (line.args().isEmpty()) {
                 throw line.wrongArguments();
             }
-            List<Token> words = line.args().subList(1, line.args().size());
-            List<DomainName> zones = input.zonesOrAll(words);
+            List<CorefileToken> zoneTokens = line.args().subList(1, line.args().size());
+            List<DomainName> zones = input.zonesOrAll(zoneTokens);
             switch (line.args().getFirst().text()) {
                 case "success" -> success = success.disabledIn(zones);
                 case "denial" -> denial = denial.disabledIn(zones);
-                default -> throw line.problem("the first argument of disable must be success or denial");
+                default -> throw line.error("the first argument of disable must be success or denial");
             }
         }
 
         CacheSettings settings(List<DomainName> zones) {
-            if (policy.isPresent() && stale.isEmpty()) {
-                throw policy.get().problem("serve_stale_policy requires serve_stale");
+            if (stalePolicyLine.isPresent() && stale.isEmpty()) {
+                throw stalePolicyLine.get().error("serve_stale_policy requires serve_stale");
             }
-            CacheSettings.Stale expired = stale.orElse(CacheSettings.Stale.NEVER);
+            CacheSettings.ServeStale serveStale = stale.orElse(CacheSettings.ServeStale.DISABLED);
             return new CacheSettings(
                     zones,
                     success,
                     denial,
-                    servfail,
+                    servfailTtl,
                     keepTtl,
                     prefetch,
-                    policy.isPresent() ? expired.preferringPositive() : expired);
+                    stalePolicyLine.isPresent() ? serveStale.preferringPositive() : serveStale);
         }
     }
 
@@ -127,52 +127,52 @@ public final class CacheSetup implements PluginSetup {
         return text.matches("[+-]?[0-9]+");
     }
 
-    private static CacheSettings.Kind kind(Directive line, CacheSettings.Kind before) {
-        List<Token> args = line.args();
+    private static CacheSettings.Retention parseRetention(Directive line, CacheSettings.Retention defaults) {
+        List<CorefileToken> args = line.args();
         if (args.isEmpty() || args.size() > 3) {
             throw line.wrongArguments();
         }
         int capacity =
-                Math.max(LEAST_CAPACITY, Words.number(args.getFirst(), 0, Integer.MAX_VALUE));
+                Math.max(MIN_CAPACITY, DirectiveArguments.integer(args.getFirst(), 0, Integer.MAX_VALUE));
         long max =
-                args.size() > 1 ? Words.number(args.get(1), 1, Integer.MAX_VALUE) : before.maxTtl();
+                args.size() > 1 ? DirectiveArguments.integer(args.get(1), 1, Integer.MAX_VALUE) : defaults.maxTtlSeconds();
         long min =
-                args.size() > 2 ? Words.number(args.get(2), 0, Integer.MAX_VALUE) : before.minTtl();
-        return new CacheSettings.Kind(capacity, max, min, before.disabledZones());
+                args.size() > 2 ? DirectiveArguments.integer(args.get(2), 0, Integer.MAX_VALUE) : defaults.minTtlSeconds();
+        return new CacheSettings.Retention(capacity, max, min, defaults.disabledZones());
     }
 
     /**
  * Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}.
  */
-    private static CacheSettings.Prefetch prefetch(Directive line) {
-        List<Token> args = line.args();
+    private static CacheSettings.Prefetch parsePrefetch(Directive line) {
+        List<CorefileToken> args = line.args();
         if (args.isEmpty() || args.size() > 3) {
             throw line.wrongArguments();
         }
-        CacheSettings.Prefetch never = CacheSettings.Prefetch.NEVER;
+        CacheSettings.Prefetch defaults = CacheSettings.Prefetch.DISABLED;
         return new CacheSettings.Prefetch(
-                Words.number(args.getFirst(), 0, Integer.MAX_VALUE),
-                args.size() > 1 ? Words.duration(args.get(1)) : never.gap(),
-                args.size() > 2 ? percentage(args.get(2)) : never.percentage());
+                DirectiveArguments.integer(args.getFirst(), 0, Integer.MAX_VALUE),
+                args.size() > 1 ? DirectiveArguments.duration(args.get(1)) : defaults.maxGap(),
+                args.size() > 2 ? parsePercentage(args.get(2)) : defaults.percentage());
     }
 
-    private static int percentage(Token word) {
-        String text = word.text();
+    private static int parsePercentage(CorefileToken token) {
+        String text = token.text();
         if (!text.matches("[0-9]{1,3}%")) {
-            throw Words.problem(word, "\"" + text + "\" is not a percentage such as 10%");
+            throw DirectiveArguments.error(token, "\"" + text + "\" is not a percentage such as 10%");
         }
         int number = Integer.parseInt(text.substring(0, text.length() - 1));
         if (number < 10 || number > 90) {
-            throw Words.problem(word, "percentage should fall in range [10, 90]: " + number);
+            throw DirectiveArguments.error(token, "percentage should fall in range [10, 90]: " + number);
         }
         return number;
     }
 
-    private static Duration servfail(Directive line) {
-        line.onlyWord();
-        Duration duration = Words.duration(line.args().getFirst());
-        if (duration.compareTo(MAX_SERVFAIL) > 0) {
-            throw line.problem("caching SERVFAIL responses over 5 minutes is not permitted");
+    private static Duration parseServfailTtl(Directive line) {
+        line.singleArg();
+        Duration duration = DirectiveArguments.duration(line.args().getFirst());
+        if (duration.compareTo(MAX_SERVFAIL_TTL) > 0) {
+            throw line.error("caching SERVFAIL responses over 5 minutes is not permitted");
         }
         return duration;
     }

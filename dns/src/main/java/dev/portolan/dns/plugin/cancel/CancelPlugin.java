@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.cancel;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
@@ -16,10 +16,10 @@ import java.util.concurrent.TimeoutException;
  * The {@code cancel} plugin. If the rest of the chain exceeds the timeout, interrupts it and answers SERVFAIL.
  */
 final class CancelPlugin implements Plugin {
-    private final Duration limit;
+    private final Duration timeout;
 
-    CancelPlugin(Duration limit) {
-        this.limit = limit;
+    CancelPlugin(Duration timeout) {
+        this.timeout = timeout;
     }
 
     @Override
@@ -28,22 +28,22 @@ final class CancelPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         // A platform thread is a listener thread. It runs only chains that never block, which need
         // no timeout.
-        return Thread.currentThread().isVirtual() ? inTime(request, next) : next.handle(request);
+        return Thread.currentThread().isVirtual() ? serveWithTimeout(request, next) : next.handle(request);
     }
 
-    Reply inTime(Request request, Handler next) {
-        var answer = new FutureTask<>(() -> next.handle(request));
-        Thread.startVirtualThread(answer);
+    Reply serveWithTimeout(Request request, QueryHandler next) {
+        var task = new FutureTask<>(() -> next.handle(request));
+        Thread.startVirtualThread(task);
         try {
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return giveUp("not answered within " + limit.toMillis() + " ms", answer);
+            return cancel("not answered within " + timeout.toMillis() + " ms", task);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return giveUp("interrupted", answer);
+            return cancel("interrupted", task);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
@@ -52,8 +52,8 @@ final class CancelPlugin implements Plugin {
         }
     }
 
-    private Reply giveUp(String reason, FutureTask<Reply> answer) {
-        answer.cancel(true);
+    private Reply cancel(String reason, FutureTask<Reply> task) {
+        task.cancel(true);
         return Reply.failure(ResponseCode.SERVFAIL, name(), reason);
     }
 }

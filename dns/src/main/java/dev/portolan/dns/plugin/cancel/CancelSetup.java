@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code cancel [TIMEOUT]}.
  */
 public final class CancelSetup implements PluginSetup {
-    private static final Duration DEFAULT = Duration.ofMillis(5001);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(5001);
 
     @Override
     public String name() {
@@ -22,18 +22,18 @@ public final class CancelSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Duration limit = DEFAULT;
+        Duration timeout = DEFAULT_TIMEOUT;
         for (Directive directive : input.directives()) {
             if (directive.args().size() > 1 || !directive.block().isEmpty()) {
                 throw directive.wrongArguments();
             }
             if (!directive.args().isEmpty()) {
-                limit = Words.duration(directive.args().getFirst());
+                timeout = DirectiveArguments.duration(directive.args().getFirst());
             }
-            if (!limit.isPositive()) {
-                throw directive.problem("the timeout must be longer than 0");
+            if (!timeout.isPositive()) {
+                throw directive.error("the timeout must be longer than 0");
             }
         }
-        return Optional.of(new CancelPlugin(limit));
+        return Optional.of(new CancelPlugin(timeout));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.chaos;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -20,13 +20,13 @@ import java.util.Map;
  * The {@code chaos} plugin. Answers CH TXT queries for {@code version.bind}, {@code id.server} and related names (RFC 4892).
  */
 final class ChaosPlugin implements Plugin {
-    private static final int LONGEST = 255;
+    private static final int MAX_TXT_LENGTH = 255;
 
     private final Map<DomainName, List<ResourceRecord>> answers;
 
     ChaosPlugin(String version, List<String> authors, String host) {
-        List<ResourceRecord> versions = texts(List.of(version));
-        List<ResourceRecord> hosts = texts(List.of(host));
+        List<ResourceRecord> versions = txtRecords(List.of(version));
+        List<ResourceRecord> hosts = txtRecords(List.of(host));
         this.answers =
                 Map.of(
                         DomainName.parse("version.bind."),
@@ -34,16 +34,16 @@ final class ChaosPlugin implements Plugin {
                         DomainName.parse("version.server."),
                         versions,
                         DomainName.parse("authors.bind."),
-                        texts(authors),
+                        txtRecords(authors),
                         DomainName.parse("hostname.bind."),
                         hosts,
                         DomainName.parse("id.server."),
                         hosts);
     }
 
-    private static List<ResourceRecord> texts(List<String> texts) {
+    private static List<ResourceRecord> txtRecords(List<String> texts) {
         return texts.stream()
-                .map(text -> text.length() > LONGEST ? text.substring(0, LONGEST) : text)
+                .map(text -> text.length() > MAX_TXT_LENGTH ? text.substring(0, MAX_TXT_LENGTH) : text)
                 .map(text -> ResourceRecord.of(new TXTRecord(Name.root, DClass.CH, 0, text)))
                 .toList();
     }
@@ -59,7 +59,7 @@ final class ChaosPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         if (query.recordClass() != RecordType.CLASS_CHAOS || query.type() != RecordType.TXT) {
             return next.handle(request);
@@ -67,7 +67,7 @@ final class ChaosPlugin implements Plugin {
         List<ResourceRecord> records = answers.get(query.name());
         return records == null
                 ? next.handle(request)
-                : Reply.bare(0, 0, name(), "")
+                : Reply.empty(0, 0, name(), "")
                         .withSections(
                                 records.stream()
                                         .map(record -> record.withOwner(query.name()))

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.chaos;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.HostName;
+import dev.portolan.dns.plugin.LocalHostName;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -13,8 +13,8 @@ import java.util.Optional;
  * Parses the Corefile directive {@code chaos [VERSION [AUTHORS...]]}.
  */
 public final class ChaosSetup implements PluginSetup {
-    private static final String VERSION = "Portolan";
-    private static final List<String> AUTHORS = List.of("The Portolan authors");
+    private static final String DEFAULT_VERSION = "Portolan";
+    private static final List<String> DEFAULT_AUTHORS = List.of("The Portolan authors");
 
     @Override
     public String name() {
@@ -27,13 +27,13 @@ public final class ChaosSetup implements PluginSetup {
         if (!directive.block().isEmpty()) {
             throw directive.wrongArguments();
         }
-        List<String> words = directive.words();
+        List<String> args = directive.argValues();
         return Optional.of(
                 new ChaosPlugin(
-                        words.isEmpty() ? VERSION : words.getFirst(),
-                        words.size() < 2
-                                ? AUTHORS
-                                : words.stream().skip(1).distinct().sorted().toList(),
-                        HostName.get()));
+                        args.isEmpty() ? DEFAULT_VERSION : args.getFirst(),
+                        args.size() < 2
+                                ? DEFAULT_AUTHORS
+                                : args.stream().skip(1).distinct().sorted().toList(),
+                        LocalHostName.get()));
     }
 }

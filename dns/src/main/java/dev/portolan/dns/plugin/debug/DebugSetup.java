@@ -15,7 +15,7 @@ import java.util.Optional;
  * Sets up the {@code debug} directive, which keeps the DNS server's log level at DEBUG while its Corefile is active.
  */
 public final class DebugSetup implements PluginSetup {
-    private static final String NAME_SERVER = "dev.portolan.dns";
+    private static final String DNS_LOGGER_NAME = "dev.portolan.dns";
 
     @Override
     public String name() {
@@ -24,17 +24,17 @@ public final class DebugSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        input.bare();
-        input.parts().task(DebugSetup::tellMore);
+        input.requireNoArguments();
+        input.context().addTask(DebugSetup::enableDebugLogging);
         return Optional.empty();
     }
 
-    private static AutoCloseable tellMore() {
-        if (!(LoggerFactory.getLogger(NAME_SERVER) instanceof Logger logger)) {
+    private static AutoCloseable enableDebugLogging() {
+        if (!(LoggerFactory.getLogger(DNS_LOGGER_NAME) instanceof Logger logger)) {
             return () -> {};
         }
-        Level before = logger.getLevel();
+        Level previousLevel = logger.getLevel();
         logger.setLevel(Level.DEBUG);
-        return () -> logger.setLevel(before);
+        return () -> logger.setLevel(previousLevel);
     }
 }

@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.dns64;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.RequestCounter;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.util.Optional;
 
@@ -21,41 +21,41 @@ public final class Dns64Setup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Prefix prefix = Prefix.WELL_KNOWN;
+        Nat64Prefix prefix = Nat64Prefix.WELL_KNOWN;
         boolean translateAll = false;
-        boolean ipv4 = false;
+        boolean allowIpv4 = false;
         for (Directive directive : input.directives()) {
             if (!directive.args().isEmpty()) {
-                directive.onlyWord();
-                prefix = prefix(directive.args().getFirst());
+                directive.singleArg();
+                prefix = parsePrefix(directive.args().getFirst());
             }
             for (Directive line : directive.block()) {
-                switch (line.word()) {
+                switch (line.keyword()) {
                     case "prefix" -> {
-                        line.onlyWord();
-                        prefix = prefix(line.args().getFirst());
+                        line.singleArg();
+                        prefix = parsePrefix(line.args().getFirst());
                     }
                     case "translate_all" -> translateAll = true;
-                    case "allow_ipv4" -> ipv4 = true;
-                    default -> throw directive.unknown(line);
+                    case "allow_ipv4" -> allowIpv4 = true;
+                    default -> throw directive.unknownProperty(line);
                 }
             }
         }
         return Optional.of(
                 new Dns64Plugin(
-                        new Dns64Plugin.Settings(prefix, translateAll, ipv4),
+                        new Dns64Plugin.Settings(prefix, translateAll, allowIpv4),
                         new RequestCounter(
                                 input.services().registry(),
-                                input.parts().viewName(),
+                                input.context().viewName(),
                                 "coredns_dns64_requests_translated",
                                 "Queries answered with synthesized AAAA records.")));
     }
 
-    private static Prefix prefix(Token word) {
+    private static Nat64Prefix parsePrefix(CorefileToken token) {
         try {
-            return Prefix.parse(word.text());
+            return Nat64Prefix.parse(token.text());
         } catch (IllegalArgumentException e) {
-            throw Words.problem(word, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.dnssec;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -9,7 +9,7 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -27,12 +27,12 @@ import java.util.stream.Stream;
  */
 final class DnssecPlugin implements Plugin {
     private final List<DomainName> zones;
-    private final Signer signer;
-    private final Rules rules;
+    private final RrsetSigner signer;
+    private final AnswerRules rules;
     private final MeterRegistry registry;
-    private final Map<String, SigningCount> counts = new ConcurrentHashMap<>();
+    private final Map<String, SignatureCacheMetrics> metricsByServer = new ConcurrentHashMap<>();
 
-    DnssecPlugin(List<DomainName> zones, Signer signer, Rules rules, MeterRegistry registry) {
+    DnssecPlugin(List<DomainName> zones, RrsetSigner signer, AnswerRules rules, MeterRegistry registry) {
         this.zones = List.copyOf(zones);
         this.signer = signer;
         this.rules = rules;
@@ -45,19 +45,19 @@ final class DnssecPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         Optional<DomainName> zone = zoneOf(query.name());
         if (zone.isEmpty()) {
             return next.handle(request);
         }
-        SigningCount count = counts.computeIfAbsent(request.server(), this::count);
+        SignatureCacheMetrics metrics = metricsByServer.computeIfAbsent(request.server(), this::registerMetrics);
         if (query.type() == RecordType.DNSKEY && query.name().equals(zone.get())) {
-            List<ResourceRecord> keys = signer.published(query.name());
-            return Reply.answer(name(), query.dnssecOk() ? signed(keys, count) : keys, List.of());
+            List<ResourceRecord> keys = signer.dnskeyRecords(query.name());
+            return Reply.answer(name(), query.dnssecOk() ? signRecords(keys, metrics) : keys, List.of());
         }
         Reply reply = next.handle(request);
-        return query.dnssecOk() ? signed(request, reply, next, count) : reply;
+        return query.dnssecOk() ? signResponse(request, reply, next, metrics) : reply;
     }
 
     /**
@@ -74,7 +74,7 @@ final class DnssecPlugin implements Plugin {
         return longest;
     }
 
-    private Reply signed(Request request, Reply reply, Handler next, SigningCount count) {
+    private Reply signResponse(Request request, Reply reply, QueryHandler next, SignatureCacheMetrics metrics) {
         Query query = request.query();
         List<ResourceRecord> authority = reply.authority();
         if (reply.code() != ResponseCode.NOERROR && reply.code() != ResponseCode.NXDOMAIN) {
@@ -83,19 +83,19 @@ final class DnssecPlugin implements Plugin {
         if (!authority.isEmpty() && authority.getFirst().type() == RecordType.SOA) {
             // Records beside the SOA mean that the response already carries a proof of denial.
             return authority.size() == 1
-                    ? denied(request, reply, end(query.name(), reply.answers()), next, count)
+                    ? signDenial(request, reply, finalCnameTarget(query.name(), reply.answers()), next, metrics)
                     : reply;
         }
         return reply.withSections(
-                signed(reply.answers(), count),
-                isReferral(reply) ? referral(authority, count) : signed(authority, count),
-                signed(reply.additional(), count));
+                signRecords(reply.answers(), metrics),
+                isReferral(reply) ? signReferral(authority, metrics) : signRecords(authority, metrics),
+                signRecords(reply.additional(), metrics));
     }
 
     /**
  * Returns the name at the end of the CNAME chain that begins at {@code start}.
  */
-    private static DomainName end(DomainName start, List<ResourceRecord> answers) {
+    private static DomainName finalCnameTarget(DomainName start, List<ResourceRecord> answers) {
         DomainName name = start;
         for (ResourceRecord record : answers) {
             if (record.type() == RecordType.CNAME && record.owner().equals(name)) {
@@ -107,36 +107,36 @@ final class DnssecPlugin implements Plugin {
 
     /**
  * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, as compact denial requires.
- * @param missing the name that lacks the queried type
+ * @param deniedName the name that lacks the queried type
  */
-    private Reply denied(
-            Request request, Reply reply, DomainName missing, Handler next, SigningCount count) {
+    private Reply signDenial(
+            Request request, Reply reply, DomainName deniedName, QueryHandler next, SignatureCacheMetrics metrics) {
         int type = request.query().type();
         ResourceRecord soa = reply.authority().getFirst();
-        DomainName zone = zoneOf(missing).orElse(soa.owner());
-        boolean cut =
-                type == RecordType.DS && !missing.equals(zone) && isCut(request, missing, next);
+        DomainName zone = zoneOf(deniedName).orElse(soa.owner());
+        boolean atZoneCut =
+                type == RecordType.DS && !deniedName.equals(zone) && isZoneCut(request, deniedName, next);
         ResourceRecord denial;
-        if (cut) {
-            denial = Denial.ofInsecureDelegation(missing, soa.ttl());
-        } else if (rules == Rules.RFC && reply.code() == ResponseCode.NXDOMAIN) {
-            denial = Denial.ofName(missing, soa.ttl());
+        if (atZoneCut) {
+            denial = CompactDenial.forInsecureDelegation(deniedName, soa.ttl());
+        } else if (rules == AnswerRules.RFC && reply.code() == ResponseCode.NXDOMAIN) {
+            denial = CompactDenial.forNxDomain(deniedName, soa.ttl());
         } else {
-            denial = Denial.of(missing, type, zone, soa.ttl());
+            denial = CompactDenial.forNoData(deniedName, type, zone, soa.ttl());
         }
         return reply.withCode(ResponseCode.NOERROR)
                 .withSections(
-                        signed(reply.answers(), count),
-                        signed(List.of(soa, denial), count),
+                        signRecords(reply.answers(), metrics),
+                        signRecords(List.of(soa, denial), metrics),
                         reply.additional());
     }
 
     /**
  * Sends an NS query to the next plugin to find out whether the name is a delegation point.
  */
-    private static boolean isCut(Request request, DomainName name, Handler next) {
+    private static boolean isZoneCut(Request request, DomainName name, QueryHandler next) {
         return isReferral(
-                next.handle(request.withQuery(request.query().about(name, RecordType.NS))));
+                next.handle(request.withQuery(request.query().withQuestion(name, RecordType.NS))));
     }
 
     private static boolean isReferral(Reply reply) {
@@ -148,53 +148,53 @@ final class DnssecPlugin implements Plugin {
     /**
  * Signs a referral's DS records, or a proof that there are none. The NS records belong to the child zone and stay unsigned.
  */
-    private List<ResourceRecord> referral(List<ResourceRecord> authority, SigningCount count) {
-        List<ResourceRecord> keys =
+    private List<ResourceRecord> signReferral(List<ResourceRecord> authority, SignatureCacheMetrics metrics) {
+        List<ResourceRecord> dsRecords =
                 authority.stream().filter(record -> record.type() == RecordType.DS).toList();
         ResourceRecord first = authority.getFirst();
         List<ResourceRecord> proof =
-                keys.isEmpty()
-                        ? List.of(Denial.ofInsecureDelegation(first.owner(), first.ttl()))
-                        : keys;
+                dsRecords.isEmpty()
+                        ? List.of(CompactDenial.forInsecureDelegation(first.owner(), first.ttl()))
+                        : dsRecords;
         return Stream.concat(
                         authority.stream().filter(record -> record.type() != RecordType.DS),
-                        signed(proof, count).stream())
+                        signRecords(proof, metrics).stream())
                 .toList();
     }
 
     /**
  * Returns the records with each RRset followed by its signatures. RRsets that are already signed or are outside the zones stay unchanged.
  */
-    private List<ResourceRecord> signed(List<ResourceRecord> records, SigningCount count) {
+    private List<ResourceRecord> signRecords(List<ResourceRecord> records, SignatureCacheMetrics metrics) {
         List<ResourceRecord> signed = new ArrayList<>(records.size() * 2);
-        for (List<ResourceRecord> set : RecordSets.of(records)) {
-            signed.addAll(set);
-            Optional<DomainName> zone = zoneOf(set.getFirst().owner());
-            if (zone.isPresent() && !RecordSets.isSigned(records, set.getFirst())) {
-                signed.addAll(signatures(set, zone.get(), count));
+        for (List<ResourceRecord> rrset : RrsetGrouping.group(records)) {
+            signed.addAll(rrset);
+            Optional<DomainName> zone = zoneOf(rrset.getFirst().owner());
+            if (zone.isPresent() && !RrsetGrouping.isSigned(records, rrset.getFirst())) {
+                signed.addAll(signatures(rrset, zone.get(), metrics));
             }
         }
         return signed;
     }
 
     private List<ResourceRecord> signatures(
-            List<ResourceRecord> set, DomainName zone, SigningCount count) {
-        Optional<List<ResourceRecord>> known = signer.known(set, zone);
-        (known.isPresent() ? count.hits() : count.misses()).increment();
-        return known.orElseGet(() -> signer.sign(set, zone));
+            List<ResourceRecord> rrset, DomainName zone, SignatureCacheMetrics metrics) {
+        Optional<List<ResourceRecord>> cached = signer.cachedSignatures(rrset, zone);
+        (cached.isPresent() ? metrics.hits() : metrics.misses()).increment();
+        return cached.orElseGet(() -> signer.sign(rrset, zone));
     }
 
-    private SigningCount count(String server) {
+    private SignatureCacheMetrics registerMetrics(String server) {
         Tags tags = Tags.of("server", server);
-        Tags signatures = tags.and("type", "signature");
-        Gauge before = registry.find("coredns_dnssec_cache_entries").tags(signatures).gauge();
-        if (before != null) {
-            registry.remove(before);
+        Tags signatureTags = tags.and("type", "signature");
+        Gauge previous = registry.find("coredns_dnssec_cache_entries").tags(signatureTags).gauge();
+        if (previous != null) {
+            registry.remove(previous);
         }
         Gauge.builder("coredns_dnssec_cache_entries", signer.cache(), SignatureCache::size)
-                .tags(signatures)
+                .tags(signatureTags)
                 .register(registry);
-        return new SigningCount(
+        return new SignatureCacheMetrics(
                 registry.counter("coredns_dnssec_cache_hits", tags),
                 registry.counter("coredns_dnssec_cache_misses", tags));
     }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.dnssec;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code dnssec [ZONES...] { key file KEY...; cache_capacity CAPACITY }} and loads its keys.
  */
 public final class DnssecSetup implements PluginSetup {
-    private static final int CAPACITY = 10_000;
+    private static final int DEFAULT_CACHE_CAPACITY = 10_000;
 
     @Override
     public String name() {
@@ -25,53 +25,53 @@ public final class DnssecSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
         List<SigningKey> keys = new ArrayList<>();
-        int capacity = CAPACITY;
+        int capacity = DEFAULT_CACHE_CAPACITY;
         for (Directive line : directive.block()) {
-            switch (line.word()) {
-                case "key" -> keys.addAll(keys(line, zones, input));
+            switch (line.keyword()) {
+                case "key" -> keys.addAll(loadKeys(line, zones, input));
                 case "cache_capacity" -> {
-                    line.onlyWord();
-                    capacity = Words.number(line.args().getFirst(), 0, Integer.MAX_VALUE);
+                    line.singleArg();
+                    capacity = DirectiveArguments.integer(line.args().getFirst(), 0, Integer.MAX_VALUE);
                 }
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
         if (keys.isEmpty()) {
             return Optional.empty();
         }
-        var signer = new Signer(keys, capacity, input.services().clock());
+        var signer = new RrsetSigner(keys, capacity, input.services().clock());
         return Optional.of(
                 new DnssecPlugin(zones, signer, input.rules(), input.services().registry()));
     }
 
-    private static List<SigningKey> keys(Directive line, List<DomainName> zones, SetupInput input) {
-        List<Token> args = line.args();
+    private static List<SigningKey> loadKeys(Directive line, List<DomainName> zones, SetupInput input) {
+        List<CorefileToken> args = line.args();
         if (args.size() < 2) {
             throw line.wrongArguments();
         }
         if (!args.getFirst().text().equals("file")) {
-            throw Words.problem(
+            throw DirectiveArguments.error(
                     args.getFirst(),
                     "unsupported key source " + args.getFirst().text() + "; use \"key file\"");
         }
-        return args.subList(1, args.size()).stream().map(word -> key(word, zones, input)).toList();
+        return args.subList(1, args.size()).stream().map(token -> loadKey(token, zones, input)).toList();
     }
 
-    private static SigningKey key(Token word, List<DomainName> zones, SetupInput input) {
-        String name = word.text().replaceFirst("\\.(key|private)$", "");
+    private static SigningKey loadKey(CorefileToken token, List<DomainName> zones, SetupInput input) {
+        String baseName = token.text().replaceFirst("\\.(key|private)$", "");
         SigningKey key;
         try {
-            key = SigningKey.read(input.path(name));
+            key = SigningKey.read(input.resolvePath(baseName));
         } catch (IllegalArgumentException e) {
-            throw Words.problem(word, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
         DomainName owner = DomainName.parse(key.shared().getName().toString());
         if (zones.stream().noneMatch(zone -> zone.isWithin(owner))) {
-            throw Words.problem(
-                    word,
+            throw DirectiveArguments.error(
+                    token,
                     "key %s (keyid: %d) can not sign any of the zones"
                             .formatted(owner, key.shared().getFootprint()));
         }

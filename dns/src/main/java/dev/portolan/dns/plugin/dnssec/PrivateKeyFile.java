@@ -23,7 +23,7 @@ import java.util.Map;
  */
 final class PrivateKeyFile {
     private final Path file;
-    private final Map<String, String> values = new HashMap<>();
+    private final Map<String, String> fields = new HashMap<>();
 
     private PrivateKeyFile(Path file, String text) {
         this.file = file;
@@ -31,7 +31,7 @@ final class PrivateKeyFile {
                 .forEach(line -> {
                     int colon = line.indexOf(':');
                     if (colon > 0) {
-                        values.put(
+                        fields.put(
                                 line.substring(0, colon).strip(),
                                 line.substring(colon + 1).strip());
                     }
@@ -44,22 +44,22 @@ final class PrivateKeyFile {
  * @throws IllegalArgumentException if the key is malformed or its algorithm is unsupported
  */
     static PrivateKey read(Path file, String text) {
-        return new PrivateKeyFile(file, text).key();
+        return new PrivateKeyFile(file, text).toPrivateKey();
     }
 
-    private PrivateKey key() {
-        String algorithm = value("Algorithm");
+    private PrivateKey toPrivateKey() {
+        String algorithm = requiredField("Algorithm");
         try {
             return switch (Integer.parseInt(algorithm.split(" ", 2)[0])) {
                 case DNSSEC.Algorithm.RSASHA1,
                         DNSSEC.Algorithm.RSA_NSEC3_SHA1,
                         DNSSEC.Algorithm.RSASHA256,
                         DNSSEC.Algorithm.RSASHA512 ->
-                        rsa();
-                case DNSSEC.Algorithm.ECDSAP256SHA256 -> ellipticCurve("secp256r1");
-                case DNSSEC.Algorithm.ECDSAP384SHA384 -> ellipticCurve("secp384r1");
-                case DNSSEC.Algorithm.ED25519 -> edwards(NamedParameterSpec.ED25519);
-                case DNSSEC.Algorithm.ED448 -> edwards(NamedParameterSpec.ED448);
+                        rsaKey();
+                case DNSSEC.Algorithm.ECDSAP256SHA256 -> ecdsaKey("secp256r1");
+                case DNSSEC.Algorithm.ECDSAP384SHA384 -> ecdsaKey("secp384r1");
+                case DNSSEC.Algorithm.ED25519 -> eddsaKey(NamedParameterSpec.ED25519);
+                case DNSSEC.Algorithm.ED448 -> eddsaKey(NamedParameterSpec.ED448);
                 default ->
                         throw new IllegalArgumentException(
                                 file + " uses the unsupported key algorithm " + algorithm);
@@ -69,7 +69,7 @@ final class PrivateKeyFile {
         }
     }
 
-    private PrivateKey ellipticCurve(String curve) throws GeneralSecurityException {
+    private PrivateKey ecdsaKey(String curve) throws GeneralSecurityException {
         AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
         parameters.init(new ECGenParameterSpec(curve));
         return KeyFactory.getInstance("EC")
@@ -79,12 +79,12 @@ final class PrivateKeyFile {
                                 parameters.getParameterSpec(ECParameterSpec.class)));
     }
 
-    private PrivateKey edwards(NamedParameterSpec curve) throws GeneralSecurityException {
+    private PrivateKey eddsaKey(NamedParameterSpec curve) throws GeneralSecurityException {
         return KeyFactory.getInstance("EdDSA")
                 .generatePrivate(new EdECPrivateKeySpec(curve, bytes("PrivateKey")));
     }
 
-    private PrivateKey rsa() throws GeneralSecurityException {
+    private PrivateKey rsaKey() throws GeneralSecurityException {
         return KeyFactory.getInstance("RSA")
                 .generatePrivate(
                         new RSAPrivateCrtKeySpec(
@@ -103,11 +103,11 @@ final class PrivateKeyFile {
     }
 
     private byte[] bytes(String name) {
-        return Base64.getDecoder().decode(value(name));
+        return Base64.getDecoder().decode(requiredField(name));
     }
 
-    private String value(String name) {
-        String value = values.get(name);
+    private String requiredField(String name) {
+        String value = fields.get(name);
         if (value == null) {
             throw new IllegalArgumentException(file + " lacks the required field " + name);
         }

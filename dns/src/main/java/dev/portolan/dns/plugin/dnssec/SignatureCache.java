@@ -14,29 +14,29 @@ import java.util.Optional;
  */
 final class SignatureCache {
     private final int capacity;
-    private final Map<ByteBuffer, Signed> signatures = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ByteBuffer, CachedSignatures> signatures = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Signed(List<ResourceRecord> records, Instant renew) {}
+    private record CachedSignatures(List<ResourceRecord> records, Instant renewAt) {}
 
     SignatureCache(int capacity) {
         this.capacity = capacity;
     }
 
-    Optional<List<ResourceRecord>> get(ByteBuffer signed, Instant now) {
+    Optional<List<ResourceRecord>> get(ByteBuffer key, Instant now) {
         synchronized (signatures) {
-            return Optional.ofNullable(signatures.get(signed))
-                    .filter(found -> now.isBefore(found.renew()))
-                    .map(Signed::records);
+            return Optional.ofNullable(signatures.get(key))
+                    .filter(entry -> now.isBefore(entry.renewAt()))
+                    .map(CachedSignatures::records);
         }
     }
 
     /**
  * Caches the signatures of an RRset.
- * @param renew the time from which lookups miss, so that the RRset is signed again
+ * @param renewAt the time from which lookups miss, so that the RRset is signed again
  */
-    void put(ByteBuffer signed, List<ResourceRecord> records, Instant renew) {
+    void put(ByteBuffer key, List<ResourceRecord> records, Instant renewAt) {
         synchronized (signatures) {
-            signatures.put(signed, new Signed(List.copyOf(records), renew));
+            signatures.put(key, new CachedSignatures(List.copyOf(records), renewAt));
             if (signatures.size() > capacity) {
                 var oldest = signatures.keySet().iterator();
                 oldest.next();

@@ -18,43 +18,43 @@ import java.time.Instant;
  * A DNSSEC key pair, read from the two files that {@code dnssec-keygen} writes. The key's owner name may differ from the zones that it signs.
  */
 public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
-    private static final long TTL = 3600;
+    private static final long TTL_SECONDS = 3600;
 
     /**
  * The Secure Entry Point flag (RFC 4034 §2.1.1), which marks a key-signing key.
  */
-    private static final int ENTRY_POINT = 1;
+    private static final int SEP_FLAG = 1;
 
     /**
  * Reads a key pair and checks it with a test signature.
- * @param name the path of both files without {@code .key} or {@code .private}
+ * @param basePath the path of both files without {@code .key} or {@code .private}
  * @throws IllegalArgumentException if a file is missing or invalid, or the keys do not match
  */
-    public static SigningKey read(Path name) {
-        Path shared = Path.of(name + ".key");
-        Path secret = Path.of(name + ".private");
-        try (Master records = new Master(shared.toString(), Name.root, TTL)) {
+    public static SigningKey read(Path basePath) {
+        Path publicFile = Path.of(basePath + ".key");
+        Path privateFile = Path.of(basePath + ".private");
+        try (Master records = new Master(publicFile.toString(), Name.root, TTL_SECONDS)) {
             for (Record record = records.nextRecord();
                     record != null;
                     record = records.nextRecord()) {
                 if (record instanceof DNSKEYRecord key) {
-                    return checked(
+                    return verifyKeyPair(
                             new SigningKey(
-                                    key, PrivateKeyFile.read(secret, Files.readString(secret))));
+                                    key, PrivateKeyFile.read(privateFile, Files.readString(privateFile))));
                 }
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read the key " + name + ": " + e, e);
+            throw new IllegalArgumentException("cannot read the key " + basePath + ": " + e, e);
         }
-        throw new IllegalArgumentException(shared + " has no DNSKEY");
+        throw new IllegalArgumentException(publicFile + " has no DNSKEY");
     }
 
-    private static SigningKey checked(SigningKey key) {
-        var set = new RRset(key.shared());
-        Instant now = Instant.EPOCH.plusSeconds(TTL);
+    private static SigningKey verifyKeyPair(SigningKey key) {
+        var rrset = new RRset(key.shared());
+        Instant now = Instant.EPOCH.plusSeconds(TTL_SECONDS);
         try {
-            RRSIGRecord signature = key.sign(set, key.shared().getName(), Instant.EPOCH, now);
-            DNSSEC.verify(set, signature, key.shared(), now);
+            RRSIGRecord signature = key.sign(rrset, key.shared().getName(), Instant.EPOCH, now);
+            DNSSEC.verify(rrset, signature, key.shared(), now);
             return key;
         } catch (DNSSEC.DNSSECException e) {
             throw new IllegalArgumentException(
@@ -62,26 +62,26 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
         }
     }
 
-    public boolean isEntryPoint() {
-        return (shared.getFlags() & ENTRY_POINT) != 0;
+    public boolean isKeySigningKey() {
+        return (shared.getFlags() & SEP_FLAG) != 0;
     }
 
     /**
  * Returns the DNSKEY record with the zone as its owner.
  */
-    public DNSKEYRecord in(Name zone) {
+    public DNSKEYRecord dnskeyFor(Name zone) {
         return new DNSKEYRecord(
                 zone,
                 shared.getDClass(),
-                TTL,
+                TTL_SECONDS,
                 shared.getFlags(),
                 shared.getProtocol(),
                 shared.getAlgorithm(),
                 shared.getKey());
     }
 
-    public RRSIGRecord sign(RRset set, Name zone, Instant inception, Instant expiration)
+    public RRSIGRecord sign(RRset rrset, Name zone, Instant inception, Instant expiration)
             throws DNSSEC.DNSSECException {
-        return DNSSEC.sign(set, in(zone), secret, inception, expiration);
+        return DNSSEC.sign(rrset, dnskeyFor(zone), secret, inception, expiration);
     }
 }

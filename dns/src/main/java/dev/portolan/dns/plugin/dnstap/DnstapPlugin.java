@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import dev.portolan.dns.plugin.Exchange;
+import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
@@ -11,11 +11,11 @@ import java.util.Optional;
 /**
  * The {@code dnstap} plugin. Reports a server block's exchanges with clients and upstreams to every configured collector.
  */
-final class DnstapPlugin implements Plugin, UpstreamTap {
-    private final List<Tap> taps;
+final class DnstapPlugin implements Plugin, UpstreamObserver {
+    private final List<DnstapSink> sinks;
 
-    DnstapPlugin(List<Tap> taps) {
-        this.taps = List.copyOf(taps);
+    DnstapPlugin(List<DnstapSink> sinks) {
+        this.sinks = List.copyOf(sinks);
     }
 
     @Override
@@ -29,16 +29,16 @@ final class DnstapPlugin implements Plugin, UpstreamTap {
     }
 
     @Override
-    public void observe(Exchange exchange) {
-        for (Tap tap : taps) {
-            tap.exchanged(exchange);
+    public void observe(DnsExchange exchange) {
+        for (DnstapSink sink : sinks) {
+            sink.logClientExchange(exchange);
         }
     }
 
     @Override
-    public void exchanged(Request request, Peer upstream, Optional<Reply> reply, long nanos) {
-        for (Tap tap : taps) {
-            tap.exchanged(request, upstream, reply, nanos);
+    public void onUpstreamExchange(Request request, Peer upstream, Optional<Reply> reply, long durationNanos) {
+        for (DnstapSink sink : sinks) {
+            sink.logUpstreamExchange(request, upstream, reply, durationNanos);
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.erratic;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
@@ -28,10 +28,10 @@ final class ErraticPlugin implements Plugin {
     private static final byte[] IPV6 = {
         0x20, 0x01, 0x0d, (byte) 0xb8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x53
     };
-    private static final int LARGE = 30;
+    private static final int LARGE_ANSWER_RECORDS = 30;
 
     private final Settings settings;
-    private final AtomicLong queries = new AtomicLong();
+    private final AtomicLong queryCount = new AtomicLong();
 
     /**
  * The options of the {@code erratic} directive. A fault with the value N affects every Nth query; 0 disables it.
@@ -39,10 +39,10 @@ final class ErraticPlugin implements Plugin {
  */
     record Settings(
             List<DomainName> zones,
-            int drop,
-            int delay,
-            Duration pause,
-            int truncate,
+            int dropEvery,
+            int delayEvery,
+            Duration delayDuration,
+            int truncateEvery,
             boolean large) {}
 
     ErraticPlugin(Settings settings) {
@@ -56,56 +56,56 @@ final class ErraticPlugin implements Plugin {
 
     @Override
     public boolean mayBlock() {
-        return settings.delay() > 0;
+        return settings.delayEvery() > 0;
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
         if (settings.zones().stream().noneMatch(name::isWithin)) {
             return next.handle(request);
         }
-        long number = queries.getAndIncrement();
-        if (isTurn(number, settings.drop())) {
-            return Reply.silence(name());
+        long sequence = queryCount.getAndIncrement();
+        if (isNth(sequence, settings.dropEvery())) {
+            return Reply.drop(name());
         }
-        if (isTurn(number, settings.delay())) {
+        if (isNth(sequence, settings.delayEvery())) {
             delayResponse();
         }
-        boolean cut = isTurn(number, settings.truncate());
+        boolean truncated = isNth(sequence, settings.truncateEvery());
         return switch (request.query().type()) {
             case RecordType.A ->
                     answer(
                             Collections.nCopies(
-                                    settings.large() ? LARGE : 1,
+                                    settings.large() ? LARGE_ANSWER_RECORDS : 1,
                                     ResourceRecord.address(name, 0, IPV4)),
-                            cut);
-            case RecordType.AAAA -> answer(List.of(ResourceRecord.address(name, 0, IPV6)), cut);
-            case RecordType.AXFR -> answer(transfer(name, cut), false);
+                            truncated);
+            case RecordType.AAAA -> answer(List.of(ResourceRecord.address(name, 0, IPV6)), truncated);
+            case RecordType.AXFR -> answer(transfer(name, truncated), false);
             default -> Reply.failure(ResponseCode.SERVFAIL, name(), "");
         };
     }
 
-    private static boolean isTurn(long number, int oneOf) {
-        return oneOf > 0 && number % oneOf == 0;
+    private static boolean isNth(long sequence, int period) {
+        return period > 0 && sequence % period == 0;
     }
 
     private void delayResponse() {
         try {
-            Thread.sleep(settings.pause());
+            Thread.sleep(settings.delayDuration());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private Reply answer(List<ResourceRecord> records, boolean cut) {
-        return Reply.answer(name(), records, List.of()).with(Flags.TRUNCATED, cut);
+    private Reply answer(List<ResourceRecord> records, boolean truncated) {
+        return Reply.answer(name(), records, List.of()).withFlag(HeaderFlags.TRUNCATED, truncated);
     }
 
     /**
  * Returns a small zone for AXFR. A truncated transfer lacks the closing SOA record (RFC 5936 §2.2).
  */
-    private static List<ResourceRecord> transfer(DomainName zone, boolean cut) {
+    private static List<ResourceRecord> transfer(DomainName zone, boolean truncated) {
         DomainName server = DomainName.below(zone, "ns");
         ResourceRecord soa =
                 ResourceRecord.soa(zone, 0, server, DomainName.below(zone, "hostmaster"), 1, 3600);
@@ -113,7 +113,7 @@ final class ErraticPlugin implements Plugin {
         records.add(soa);
         records.add(ResourceRecord.name(zone, RecordType.NS, 0, server));
         records.add(ResourceRecord.address(server, 0, IPV6));
-        if (!cut) {
+        if (!truncated) {
             records.add(soa);
         }
         return records;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.errors;
 
-import dev.portolan.dns.plugin.Exchange;
+import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -13,15 +13,15 @@ import java.util.List;
  * The {@code errors} plugin. Logs each response that carries an error message, in CoreDNS's format.
  */
 final class ErrorsPlugin implements Plugin {
-    private final List<Consolidation> consolidations;
+    private final List<ErrorConsolidator> consolidators;
     private final Logger log;
 
     /**
  * Creates the plugin.
- * @param consolidations the consolidators in order; only the first match counts an error
+ * @param consolidators the consolidators in order; only the first match counts an error
  */
-    ErrorsPlugin(List<Consolidation> consolidations, Logger log) {
-        this.consolidations = List.copyOf(consolidations);
+    ErrorsPlugin(List<ErrorConsolidator> consolidators, Logger log) {
+        this.consolidators = List.copyOf(consolidators);
         this.log = log;
     }
 
@@ -31,7 +31,7 @@ final class ErrorsPlugin implements Plugin {
     }
 
     @Override
-    public long version() {
+    public long cacheVersion() {
         return 0;
     }
 
@@ -41,12 +41,12 @@ final class ErrorsPlugin implements Plugin {
     }
 
     @Override
-    public boolean observesRepeats() {
+    public boolean observesCacheHits() {
         return false;
     }
 
     @Override
-    public void observe(Exchange exchange) {
+    public void observe(DnsExchange exchange) {
         String error = exchange.reply().error();
         if (error.isEmpty()) {
             return;
@@ -59,7 +59,7 @@ final class ErrorsPlugin implements Plugin {
                                 query.name().lowerCase(),
                                 RecordType.name(query.type()),
                                 error);
-        if (consolidations.stream().noneMatch(group -> group.take(error, line))) {
+        if (consolidators.stream().noneMatch(consolidator -> consolidator.tryConsolidate(error, line))) {
             log.error("{}", line);
         }
     }
@@ -67,7 +67,7 @@ final class ErrorsPlugin implements Plugin {
     /**
  * Logs all pending summaries.
  */
-    void finish() {
-        consolidations.forEach(Consolidation::tell);
+    void flush() {
+        consolidators.forEach(ErrorConsolidator::flush);
     }
 }

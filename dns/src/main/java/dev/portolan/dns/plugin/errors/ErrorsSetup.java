@@ -4,11 +4,11 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public final class ErrorsSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(ErrorsPlugin.class);
-    private static final int LONGEST_PATTERN = 10_000;
+    private static final int MAX_PATTERN_LENGTH = 10_000;
     private static final String SHOW_FIRST = "show_first";
 
     @Override
@@ -34,72 +34,72 @@ public final class ErrorsSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        if (!directive.args().isEmpty() && !directive.words().equals(List.of("stdout"))) {
+        Directive directive = input.singleDirective();
+        if (!directive.args().isEmpty() && !directive.argValues().equals(List.of("stdout"))) {
             throw directive.wrongArguments();
         }
-        List<Consolidation> consolidations = new ArrayList<>();
+        List<ErrorConsolidator> consolidators = new ArrayList<>();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "stacktrace" -> {
                     if (!line.args().isEmpty()) {
                         throw line.wrongArguments();
                     }
                 }
                 case "consolidate" ->
-                        consolidations.add(new Consolidation(rule(line), log, ErrorsSetup::later));
-                default -> throw directive.unknown(line);
+                        consolidators.add(new ErrorConsolidator(parseRule(line), log, ErrorsSetup::runAfterDelay));
+                default -> throw directive.unknownProperty(line);
             }
         }
-        var plugin = new ErrorsPlugin(consolidations, log);
-        input.parts().task(() -> plugin::finish);
+        var plugin = new ErrorsPlugin(consolidators, log);
+        input.context().addTask(() -> plugin::flush);
         return Optional.of(plugin);
     }
 
-    private static Consolidation.Rule rule(Directive line) {
-        List<Token> args = line.args();
+    private static ErrorConsolidator.Rule parseRule(Directive line) {
+        List<CorefileToken> args = line.args();
         if (args.size() < 2 || args.size() > 4) {
             throw line.wrongArguments();
         }
-        Duration length = Words.duration(args.getFirst());
+        Duration period = DirectiveArguments.duration(args.getFirst());
         Level level = Level.ERROR;
-        boolean showsFirst = args.size() > 2 && args.getLast().text().equals(SHOW_FIRST);
-        int end = showsFirst ? args.size() - 1 : args.size();
+        boolean showFirst = args.size() > 2 && args.getLast().text().equals(SHOW_FIRST);
+        int end = showFirst ? args.size() - 1 : args.size();
         if (end > 3) {
             throw line.wrongArguments();
         }
         if (end == 3) {
-            level = level(args.get(2));
+            level = parseLevel(args.get(2));
         }
-        return new Consolidation.Rule(
-                args.getFirst().text(), length, pattern(args.get(1)), level, showsFirst);
+        return new ErrorConsolidator.Rule(
+                args.getFirst().text(), period, parsePattern(args.get(1)), level, showFirst);
     }
 
-    private static Pattern pattern(Token word) {
-        if (word.text().length() > LONGEST_PATTERN) {
-            throw Words.problem(
-                    word, "regex pattern too long: more than " + LONGEST_PATTERN + " characters");
+    private static Pattern parsePattern(CorefileToken token) {
+        if (token.text().length() > MAX_PATTERN_LENGTH) {
+            throw DirectiveArguments.error(
+                    token, "regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
         }
         try {
-            return Pattern.compile(word.text());
+            return Pattern.compile(token.text());
         } catch (PatternSyntaxException e) {
-            throw Words.problem(word, "not a regular expression: " + e.getDescription());
+            throw DirectiveArguments.error(token, "not a regular expression: " + e.getDescription());
         }
     }
 
-    private static Level level(Token word) {
-        return switch (word.text()) {
+    private static Level parseLevel(CorefileToken token) {
+        return switch (token.text()) {
             case "warning" -> Level.WARN;
             case "error" -> Level.ERROR;
             case "info" -> Level.INFO;
             case "debug" -> Level.DEBUG;
             default ->
-                    throw Words.problem(
-                            word, "unknown log level argument in consolidate: " + word.text());
+                    throw DirectiveArguments.error(
+                            token, "unknown log level argument in consolidate: " + token.text());
         };
     }
 
-    private static void later(Duration delay, Runnable task) {
+    private static void runAfterDelay(Duration delay, Runnable task) {
         Thread.ofVirtual()
                 .name("dns-errors")
                 .start(() -> {

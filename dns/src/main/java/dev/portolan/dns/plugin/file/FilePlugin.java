@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.file;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.ZoneChanges;
+import dev.portolan.dns.plugin.ZoneChangeNotifier;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.zone.ZoneTable;
 
@@ -13,19 +13,19 @@ import java.util.Optional;
  * The {@code file} plugin. Answers authoritatively from zone files.
  */
 final class FilePlugin implements Plugin {
-    private final ZoneTable<Served> zones;
-    private final ZoneChanges changes;
+    private final ZoneTable<ServedZone> zones;
+    private final ZoneChangeNotifier changes;
 
     /**
  * A zone file and the responder configured by its directive.
  */
-    record Served(ZoneOfFile source, ZoneReplies replies) {}
+    record ServedZone(ZoneFileLoader loader, ZoneResponder responder) {}
 
     /**
  * Creates the plugin.
- * @param changes counts zone reloads, which change the plugin's {@link #version}
+ * @param changes counts zone reloads, which change the plugin's {@link #cacheVersion}
  */
-    FilePlugin(ZoneTable<Served> zones, ZoneChanges changes) {
+    FilePlugin(ZoneTable<ServedZone> zones, ZoneChangeNotifier changes) {
         this.zones = zones;
         this.changes = changes;
     }
@@ -36,15 +36,15 @@ final class FilePlugin implements Plugin {
     }
 
     @Override
-    public long version() {
+    public long cacheVersion() {
         return changes.count();
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        Optional<Served> served = zones.find(request.query().name());
+    public Reply serve(Request request, QueryHandler next) {
+        Optional<ServedZone> served = zones.find(request.query().name());
         return served.isEmpty()
                 ? next.handle(request)
-                : served.get().replies().reply(request, served.get().source().zone(), next);
+                : served.get().responder().respond(request, served.get().loader().zone(), next);
     }
 }

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.file;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.Repeated;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
-import dev.portolan.dns.plugin.ZoneChanges;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.ZoneChangeNotifier;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.zone.ZoneTable;
 
@@ -33,7 +33,7 @@ public final class FileSetup implements PluginSetup {
     /**
  * The default interval between checks for changed zone files.
  */
-    public static final Duration DEFAULT_RELOAD = Duration.ofMinutes(1);
+    public static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofMinutes(1);
 
     @Override
     public String name() {
@@ -42,14 +42,14 @@ public final class FileSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Map<DomainName, FilePlugin.Served> zones = new HashMap<>();
-        List<Sources> all = new ArrayList<>();
-        ZoneChanges changes = input.parts().zoneChanges().part();
+        Map<DomainName, FilePlugin.ServedZone> zones = new HashMap<>();
+        List<ReloadGroup> groups = new ArrayList<>();
+        ZoneChangeNotifier changes = input.context().zoneChanges().newChild();
         for (Directive directive : input.directives()) {
-            all.add(read(input, directive, zones, changes));
+            groups.add(parseDirective(input, directive, zones, changes));
         }
-        for (Sources sources : all) {
-            input.parts().task(() -> sources.keepReading(input.parts().zoneChanges()));
+        for (ReloadGroup group : groups) {
+            input.context().addTask(() -> group.startReloading(input.context().zoneChanges()));
         }
         return Optional.of(new FilePlugin(ZoneTable.of(zones), changes));
     }
@@ -57,67 +57,67 @@ public final class FileSetup implements PluginSetup {
     /**
  * The zones of one directive and their reload interval.
  */
-    private record Sources(List<ZoneOfFile> zones, Duration reload) {
+    private record ReloadGroup(List<ZoneFileLoader> zones, Duration reloadInterval) {
         /**
  * Announces every zone as changed, so that secondaries are notified at startup, and starts the periodic reload.
  */
-        AutoCloseable keepReading(ZoneChanges changes) {
-            zones.forEach(zone -> changes.changed(zone.origin()));
-            return Repeated.every(reload, "dns-file", () -> zones.forEach(ZoneOfFile::tryToLoad));
+        AutoCloseable startReloading(ZoneChangeNotifier changes) {
+            zones.forEach(zone -> changes.publish(zone.origin()));
+            return PeriodicPluginTask.every(reloadInterval, "dns-file", () -> zones.forEach(ZoneFileLoader::loadOrWarn));
         }
     }
 
-    private Sources read(
+    private ReloadGroup parseDirective(
             SetupInput input,
             Directive directive,
-            Map<DomainName, FilePlugin.Served> zones,
-            ZoneChanges changes) {
-        List<Token> args = directive.args();
+            Map<DomainName, FilePlugin.ServedZone> zones,
+            ZoneChangeNotifier changes) {
+        List<CorefileToken> args = directive.args();
         if (args.isEmpty()) {
             throw directive.wrongArguments();
         }
-        Duration reload = DEFAULT_RELOAD;
-        boolean byTime = false;
+        Duration reloadInterval = DEFAULT_RELOAD_INTERVAL;
+        boolean reloadByMtime = false;
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "reload" -> {
-                    line.onlyWord();
-                    reload = Words.duration(line.args().getFirst());
+                    line.singleArg();
+                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
                 }
-                case "reload_by_mtime" -> byTime = true;
+                case "reload_by_mtime" -> reloadByMtime = true;
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
                 // itself.
                 case "upstream" -> {}
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
-        Path file = input.path(args.getFirst().text());
-        var replies = new ZoneReplies(name(), fallthrough, input.rules());
-        List<ZoneOfFile> sources = new ArrayList<>();
+        Path file = input.resolvePath(args.getFirst().text());
+        var responder = new ZoneResponder(name(), fallthrough, input.rules());
+        List<ZoneFileLoader> loaders = new ArrayList<>();
         for (DomainName origin : input.zonesOrBlock(args.subList(1, args.size()))) {
-            var source = new ZoneOfFile(file, origin, byTime, changes);
-            load(source, args.getFirst(), !reload.isZero());
-            sources.add(source);
-            zones.put(origin, new FilePlugin.Served(source, replies));
+            var loader = new ZoneFileLoader(file, origin, reloadByMtime, changes);
+            load(loader, args.getFirst(), !reloadInterval.isZero());
+            loaders.add(loader);
+            zones.put(origin, new FilePlugin.ServedZone(loader, responder));
         }
-        return new Sources(sources, reload);
+        return new ReloadGroup(loaders, reloadInterval);
     }
 
     /**
  * Loads a zone for the first time. With reloading enabled, a missing file is only a warning, because it may appear later.
  */
-    private static void load(ZoneOfFile source, Token word, boolean isReadAgain) {
+    private static void load(ZoneFileLoader loader, CorefileToken token, boolean reloadEnabled) {
         try {
-            source.load();
+            loader.load();
         } catch (NoSuchFileException e) {
-            if (!isReadAgain) {
-                throw Words.problem(word, "no such file: " + source.file());
+            if (!reloadEnabled) {
+                throw DirectiveArguments.error(token, "no such file: " + loader.file());
             }
-            log.warn("event=dns.zone.missing zone={} file={}", source.origin(), source.file());
+            log.warn("event=dns.zone.missing zone={} file={}", loader.origin(), loader.file());
         } catch (IOException e) {
-            throw Words.problem(word, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code forward} plugin. Sends a query to the first {@link Forwarder} that covers its name. If the response matches that forwarder's {@code next} or {@code next_on_nodata} option, tries the following one.
+ * The {@code forward} plugin. Sends a query to the first {@link ZoneForwarder} that covers its name. If the response matches that forwarder's {@code next} or {@code next_on_nodata} option, tries the following one.
  */
 final class ForwardPlugin implements Plugin {
-    private final List<Forwarder> forwarders;
+    private final List<ZoneForwarder> forwarders;
 
-    ForwardPlugin(List<Forwarder> forwarders) {
+    ForwardPlugin(List<ZoneForwarder> forwarders) {
         this.forwarders = List.copyOf(forwarders);
     }
 
@@ -29,17 +29,17 @@ final class ForwardPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        Optional<Reply> last = Optional.empty();
-        for (Forwarder forwarder : forwarders) {
+    public Reply serve(Request request, QueryHandler next) {
+        Optional<Reply> lastResponse = Optional.empty();
+        for (ZoneForwarder forwarder : forwarders) {
             if (forwarder.covers(request.query().name())) {
                 Reply reply = forwarder.forward(request);
-                if (!forwarder.handsOn(reply)) {
+                if (!forwarder.shouldTryNextForwarder(reply)) {
                     return reply;
                 }
-                last = Optional.of(reply);
+                lastResponse = Optional.of(reply);
             }
         }
-        return last.orElseGet(() -> next.handle(request));
+        return lastResponse.orElseGet(() -> next.handle(request));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.upstream.ForwardedNames;
+import dev.portolan.dns.upstream.ForwardZone;
 import dev.portolan.dns.upstream.UpstreamOrder;
 import dev.portolan.dns.wire.DomainName;
 
@@ -20,38 +20,38 @@ import javax.net.ssl.SSLSocketFactory;
  * @param failFast whether to answer SERVFAIL without trying an upstream when all are down
  */
 record ForwardSettings(
-        ForwardedNames names,
-        List<Destination> upstreams,
+        ForwardZone names,
+        List<UpstreamAddress> upstreams,
         UpstreamOrder.Policy policy,
-        Connecting connecting,
+        ConnectionSettings connection,
         HealthCheck healthCheck,
         int maxAttempts,
         int maxConcurrent,
         boolean failFast,
-        Onward onward) {
+        FailoverRules failoverRules) {
 
     /**
  * The transport and connection pool options.
  * @param forceTcp whether to use TCP even for UDP clients
  * @param preferUdp whether to try UDP first even for TCP clients
  * @param readTimeout the time to wait for one response
- * @param expire the idle time after which a connection is closed
+ * @param idleTimeout the idle time after which a connection is closed
  * @param maxAge the maximum lifetime of a connection, or zero for no limit
  * @param maxIdle the maximum number of idle connections per upstream and transport, or 0 for no limit
- * @param source the local address to bind, or empty to let the kernel choose
+ * @param sourceAddress the local address to bind, or empty to let the kernel choose
  * @param tls the TLS socket factory, or empty if TLS is not configured
- * @param post whether DNS over HTTPS uses POST instead of GET
+ * @param usePost whether DNS over HTTPS uses POST instead of GET
  */
-    record Connecting(
+    record ConnectionSettings(
             boolean forceTcp,
             boolean preferUdp,
             Duration readTimeout,
-            Duration expire,
+            Duration idleTimeout,
             Duration maxAge,
             int maxIdle,
-            Optional<InetAddress> source,
+            Optional<InetAddress> sourceAddress,
             Optional<SSLSocketFactory> tls,
-            boolean post) {}
+            boolean usePost) {}
 
     /**
  * The options for probing an upstream after a failed query.
@@ -64,14 +64,14 @@ record ForwardSettings(
 
     /**
  * The responses after which a query is sent to another server.
- * @param failover the response codes that move on to the next upstream
- * @param next the response codes that move on to the next {@code forward} directive
+ * @param failoverCodes the response codes that move on to the next upstream
+ * @param nextCodes the response codes that move on to the next {@code forward} directive
  * @param nextOnNodata whether NODATA also moves on to the next directive
  */
-    record Onward(Set<Integer> failover, Set<Integer> next, boolean nextOnNodata) {
-        Onward {
-            failover = Set.copyOf(failover);
-            next = Set.copyOf(next);
+    record FailoverRules(Set<Integer> failoverCodes, Set<Integer> nextCodes, boolean nextOnNodata) {
+        FailoverRules {
+            failoverCodes = Set.copyOf(failoverCodes);
+            nextCodes = Set.copyOf(nextCodes);
         }
     }
 

@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.dnstap.UpstreamTap;
+import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
 import dev.portolan.dns.upstream.UpstreamOptions;
 
 import java.util.ArrayList;
@@ -23,23 +23,23 @@ public final class ForwardSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<Forwarder> forwarders = new ArrayList<>();
-        Supplier<Optional<UpstreamTap>> tap = input.parts().offered(UpstreamTap.class);
+        List<ZoneForwarder> forwarders = new ArrayList<>();
+        Supplier<Optional<UpstreamObserver>> observer = input.context().shared(UpstreamObserver.class);
         for (Directive directive : input.directives()) {
-            for (ForwardSettings settings : settings(directive, input)) {
-                var forwarder = new Forwarder(settings, input.services(), tap);
-                input.parts().task(forwarder::start);
+            for (ForwardSettings settings : parseSettings(directive, input)) {
+                var forwarder = new ZoneForwarder(settings, input.services(), observer);
+                input.context().addTask(forwarder::start);
                 forwarders.add(forwarder);
             }
         }
         return Optional.of(new ForwardPlugin(forwarders));
     }
 
-    private static List<ForwardSettings> settings(Directive directive, SetupInput input) {
+    private static List<ForwardSettings> parseSettings(Directive directive, SetupInput input) {
         var common = new UpstreamOptions(directive, input);
-        var options = new ForwardOptions(directive, common);
-        directive.block().forEach(options::read);
-        List<Destination> upstreams = common.upstreams(Destination::parse);
-        return common.names().stream().map(names -> options.settings(names, upstreams)).toList();
+        var options = new ForwardOptionsParser(directive, common);
+        directive.block().forEach(options::parseLine);
+        List<UpstreamAddress> upstreams = common.upstreams(UpstreamAddress::parse);
+        return common.forwardZones().stream().map(names -> options.settings(names, upstreams)).toList();
     }
 }

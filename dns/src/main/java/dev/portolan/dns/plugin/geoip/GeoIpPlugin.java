@@ -21,16 +21,16 @@ import java.util.Optional;
 final class GeoIpPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(GeoIpPlugin.class);
 
-    private final NetworkDatabase database;
-    private final boolean usesSubnet;
+    private final GeoIpDatabase database;
+    private final boolean useClientSubnet;
 
     /**
  * Creates the plugin.
- * @param usesSubnet whether to prefer the EDNS Client Subnet (RFC 7871) to the query's source address
+ * @param useClientSubnet whether to prefer the EDNS Client Subnet (RFC 7871) to the query's source address
  */
-    GeoIpPlugin(NetworkDatabase database, boolean usesSubnet) {
+    GeoIpPlugin(GeoIpDatabase database, boolean useClientSubnet) {
         this.database = database;
-        this.usesSubnet = usesSubnet;
+        this.useClientSubnet = useClientSubnet;
     }
 
     @Override
@@ -39,23 +39,23 @@ final class GeoIpPlugin implements Plugin {
     }
 
     @Override
-    public void describe(Request request) {
-        request.metadata().ask(new Client(request)::value);
+    public void addMetadata(Request request) {
+        request.metadata().addSource(new LazyClientLookup(request)::value);
     }
 
     /**
  * The database record for one request, fetched when the first {@code geoip/} label is read.
  */
-    private final class Client {
+    private final class LazyClientLookup {
         private final Request request;
         private @Nullable Map<?, ?> record;
 
-        private Client(Request request) {
+        private LazyClientLookup(Request request) {
             this.request = request;
         }
 
         private Optional<String> value(String label) {
-            if (!NetworkDatabase.hasLabel(label)) {
+            if (!GeoIpDatabase.hasLabel(label)) {
                 return Optional.empty();
             }
             Map<?, ?> found = record;
@@ -63,12 +63,12 @@ final class GeoIpPlugin implements Plugin {
                 found = find();
                 record = found;
             }
-            return Optional.of(NetworkDatabase.value(found, label));
+            return Optional.of(GeoIpDatabase.value(found, label));
         }
 
         private Map<?, ?> find() {
             InetAddress source = request.client().getAddress();
-            InetAddress address = usesSubnet ? subnet(request).orElse(source) : source;
+            InetAddress address = useClientSubnet ? clientSubnet(request).orElse(source) : source;
             try {
                 return database.find(address);
             } catch (IOException | IllegalArgumentException e) {
@@ -78,19 +78,19 @@ final class GeoIpPlugin implements Plugin {
         }
     }
 
-    private static Optional<InetAddress> subnet(Request request) {
+    private static Optional<InetAddress> clientSubnet(Request request) {
         return request.query()
                 .edns()
                 .flatMap(edns -> edns.option(EdnsOption.CLIENT_SUBNET))
                 .map(EdnsOption::data)
                 .filter(data -> data.length >= 4)
-                .flatMap(GeoIpPlugin::address);
+                .flatMap(GeoIpPlugin::parseSubnetAddress);
     }
 
     /**
  * Extracts the address from EDNS Client Subnet data, padding the omitted trailing bytes with zeros.
  */
-    private static Optional<InetAddress> address(byte[] data) {
+    private static Optional<InetAddress> parseSubnetAddress(byte[] data) {
         int length = data[1] == 1 ? 4 : 16;
         try {
             return Optional.of(

@@ -20,22 +20,22 @@ public final class GeoIpSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        Path file = input.path(directive.onlyWord());
-        boolean subnet = false;
+        Directive directive = input.singleDirective();
+        Path file = input.resolvePath(directive.singleArg());
+        boolean useClientSubnet = false;
         for (Directive line : directive.block()) {
-            if (!line.word().equals("edns-subnet")) {
-                throw directive.unknown(line);
+            if (!line.keyword().equals("edns-subnet")) {
+                throw directive.unknownProperty(line);
             }
             if (!line.args().isEmpty()) {
                 throw line.wrongArguments();
             }
-            subnet = true;
+            useClientSubnet = true;
         }
         try {
-            return Optional.of(new GeoIpPlugin(NetworkDatabase.open(file), subnet));
+            return Optional.of(new GeoIpPlugin(GeoIpDatabase.open(file), useClientSubnet));
         } catch (IOException e) {
-            throw directive.problem("failed to open database file " + file + ": " + e.getMessage());
+            throw directive.error("failed to open database file " + file + ": " + e.getMessage());
         }
     }
 }

@@ -3,15 +3,15 @@ package dev.portolan.dns.plugin.globalname;
 import dev.portolan.discovery.Cidr;
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.GlobalNameAnswer;
-import dev.portolan.discovery.Preference;
+import dev.portolan.discovery.GlobalNameBalancer;
+import dev.portolan.discovery.RoutingPreference;
 import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.StaleAnswer;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.ClientSubnet;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
@@ -38,13 +38,13 @@ final class GlobalNamePlugin implements Plugin {
     /**
  * The options of the {@code globalname} directive.
  * @param nameServers the servers listed in the zones' NS records
- * @param spill the utilization at which a member cluster is omitted if a less loaded one is available
+ * @param spillPercent the utilization at which a member cluster is omitted if a less loaded one is available
  * @param fallthrough the zones in which unknown names go to the next plugin, if configured
  */
     record Settings(
             List<DomainName> zones,
             List<GlobalZone.NameServer> nameServers,
-            int spill,
+            int spillPercent,
             Optional<List<DomainName>> fallthrough) {
         Settings {
             zones = List.copyOf(zones);
@@ -53,18 +53,18 @@ final class GlobalNamePlugin implements Plugin {
     }
 
     private static final Logger log = LoggerFactory.getLogger(GlobalNamePlugin.class);
-    private static final String COUNTRY = "geoip/country/code";
-    private static final String CONTINENT = "geoip/continent/code";
+    private static final String COUNTRY_LABEL = "geoip/country/code";
+    private static final String CONTINENT_LABEL = "geoip/continent/code";
 
     private final Settings settings;
-    private final Services services;
-    private final AtomicBoolean lacksPlaces = new AtomicBoolean();
-    private volatile GlobalZone known;
+    private final PluginServices services;
+    private final AtomicBoolean warnedAboutMissingGeoIp = new AtomicBoolean();
+    private volatile GlobalZone cachedZone;
 
-    GlobalNamePlugin(Settings settings, Services services) {
+    GlobalNamePlugin(Settings settings, PluginServices services) {
         this.settings = settings;
         this.services = services;
-        this.known = new GlobalZone(ServiceCatalog.EMPTY, settings.nameServers());
+        this.cachedZone = new GlobalZone(ServiceCatalog.EMPTY, settings.nameServers());
     }
 
     @Override
@@ -73,12 +73,12 @@ final class GlobalNamePlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         Optional<DomainName> zone =
                 settings.zones().stream()
                         .filter(query.name()::isWithin)
-                        .max((one, other) -> Integer.compare(one.length(), other.length()));
+                        .max((first, second) -> Integer.compare(first.length(), second.length()));
         if (zone.isEmpty()) {
             return next.handle(request);
         }
@@ -90,12 +90,12 @@ final class GlobalNamePlugin implements Plugin {
                     name(),
                     "the service catalog is not loaded yet");
         }
-        GlobalZone names = known;
-        if (names.catalog() != catalog.get()) {
-            names = names.in(catalog.get());
-            known = names;
+        GlobalZone zoneData = cachedZone;
+        if (zoneData.catalog() != catalog.get()) {
+            zoneData = zoneData.withCatalog(catalog.get());
+            cachedZone = zoneData;
         }
-        Optional<Reply> reply = lookUp(names, zone.get(), request);
+        Optional<Reply> reply = lookUp(zoneData, zone.get(), request);
         if (reply.isEmpty()
                 && settings.fallthrough().orElse(List.of()).stream()
                         .anyMatch(query.name()::isWithin)) {
@@ -103,34 +103,34 @@ final class GlobalNamePlugin implements Plugin {
         }
         return StaleAnswer.marked(
                 reply.isPresent()
-                        ? followed(reply.get(), request)
-                        : names.absent(query, zone.get()),
+                        ? followCname(reply.get(), request)
+                        : zoneData.answerMissingName(query, zone.get()),
                 services.catalog());
     }
 
-    private Optional<Reply> lookUp(GlobalZone names, DomainName zone, Request request) {
+    private Optional<Reply> lookUp(GlobalZone zoneData, DomainName zone, Request request) {
         Query query = request.query();
-        boolean wantsAddresses = query.type() == RecordType.A || query.type() == RecordType.AAAA;
-        return names.redirection(query, zone)
+        boolean isAddressQuery = query.type() == RecordType.A || query.type() == RecordType.AAAA;
+        return zoneData.findReferralOrDname(query, zone)
                 .or(() ->
-                        names.service(query.name())
-                                .filter(_ -> wantsAddresses)
-                                .map(service -> addresses(names, zone, service, request)))
-                .or(() -> names.answer(query, zone));
+                        zoneData.findGlobalName(query.name())
+                                .filter(_ -> isAddressQuery)
+                                .map(service -> answerAddresses(zoneData, zone, service, request)))
+                .or(() -> zoneData.answer(query, zone));
     }
 
     /**
- * Appends the answer for the target of a trailing CNAME. The depth limit of {@link Request#ask} ends CNAME loops.
+ * Appends the answer for the target of a trailing CNAME. The depth limit of {@link Request#lookup} ends CNAME loops.
  */
-    private static Reply followed(Reply reply, Request request) {
+    private static Reply followCname(Reply reply, Request request) {
         int type = request.query().type();
         if (type == RecordType.CNAME
                 || reply.answers().isEmpty()
                 || reply.answers().getLast().type() != RecordType.CNAME) {
             return reply;
         }
-        Reply target = request.ask(reply.answers().getLast().target().orElseThrow(), type);
-        return ZoneReplies.withTarget(
+        Reply target = request.lookup(reply.answers().getLast().target().orElseThrow(), type);
+        return ZoneResponder.appendCnameTarget(
                 reply.withSections(reply.answers(), target.authority(), List.of())
                         .withOptions(
                                 target.options().stream()
@@ -139,30 +139,30 @@ final class GlobalNamePlugin implements Plugin {
                 target);
     }
 
-    private Preference preference() {
-        return new Preference(
-                settings.spill(), services.random().nextInt(Preference.LAST_TURN + 1));
+    private RoutingPreference preference() {
+        return new RoutingPreference(
+                settings.spillPercent(), services.random().nextInt(RoutingPreference.LAST_SLOT + 1));
     }
 
-    private Reply addresses(GlobalZone names, DomainName zone, GlobalName name, Request request) {
+    private Reply answerAddresses(GlobalZone zoneData, DomainName zone, GlobalName name, Request request) {
         int type = request.query().type();
 
         byte[] client = request.client().getAddress().getAddress();
         ClientLocation location =
-                names.catalog()
+                zoneData.catalog()
                         .locate(client)
-                        .map(ClientNetworks.Found::location)
-                        .orElse(services.outside());
+                        .map(ClientNetworks.Match::location)
+                        .orElse(services.externalClientLocation());
         List<ResourceRecord> answers = new ArrayList<>();
         for (String address :
-                GlobalNameAnswer.addresses(
+                GlobalNameBalancer.addresses(
                         name.spec(),
-                        names.catalog().candidates(name, location, preference()),
+                        zoneData.catalog().candidates(name, location, preference()),
                         client,
-                        place(request, name.spec()),
+                        geoLocation(request, name.spec()),
                         services.random())) {
             // A load balancer may have a host name instead of an address.
-            Cidr.bytesOf(address)
+            Cidr.parseAddress(address)
                     .filter(bytes -> bytes.length == (type == RecordType.A ? 4 : 16))
                     .ifPresent(bytes ->
                             answers.add(
@@ -171,37 +171,37 @@ final class GlobalNamePlugin implements Plugin {
         }
         Reply reply =
                 answers.isEmpty()
-                        ? names.none(request.query(), zone, ResponseCode.NOERROR)
+                        ? zoneData.negativeAnswer(request.query(), zone, ResponseCode.NOERROR)
                         : Reply.answer(name(), answers, List.of()).forThisClientOnly();
-        return name.spec().strategy() == GlobalName.Strategy.Geo ? scoped(reply, request) : reply;
+        return name.spec().strategy() == GlobalName.Strategy.Geo ? withSubnetScope(reply, request) : reply;
     }
 
     /**
  * Returns the client's country and continent from the {@code geoip} plugin's metadata. Only the Geo strategy needs them.
  */
-    private GlobalName.Place place(Request request, GlobalName.Spec name) {
-        if (name.strategy() != GlobalName.Strategy.Geo) {
-            return GlobalName.Place.UNKNOWN;
+    private GlobalName.GeoLocation geoLocation(Request request, GlobalName.Spec spec) {
+        if (spec.strategy() != GlobalName.Strategy.Geo) {
+            return GlobalName.GeoLocation.UNKNOWN;
         }
-        Optional<String> country = request.metadata().get(COUNTRY);
-        if (country.isEmpty() && !lacksPlaces.getAndSet(true)) {
+        Optional<String> country = request.metadata().get(COUNTRY_LABEL);
+        if (country.isEmpty() && !warnedAboutMissingGeoIp.getAndSet(true)) {
             log.warn(
                     "event=dns.globalname.geoip-missing name={} detail=\"the Geo strategy needs the metadata and geoip plugins in the server block\"",
-                    name.hostname());
+                    spec.hostname());
         }
-        return new GlobalName.Place(
-                country.orElse(""), request.metadata().get(CONTINENT).orElse(""));
+        return new GlobalName.GeoLocation(
+                country.orElse(""), request.metadata().get(CONTINENT_LABEL).orElse(""));
     }
 
     /**
  * Echoes the EDNS Client Subnet with a scope, so that the resolver caches the response for that subnet only (RFC 7871).
  */
-    private static Reply scoped(Reply reply, Request request) {
+    private static Reply withSubnetScope(Reply reply, Request request) {
         return request.query()
                 .edns()
                 .flatMap(edns -> edns.option(EdnsOption.CLIENT_SUBNET))
-                .flatMap(ClientSubnet::read)
-                .map(subnet -> reply.with(subnet.answered(subnet.prefix())))
+                .flatMap(ClientSubnet::parse)
+                .map(subnet -> reply.with(subnet.toResponseOption(subnet.prefixLength())))
                 .orElse(reply);
     }
 }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.globalname;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.net.InetAddress;
@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class GlobalNameSetup implements PluginSetup {
     static final String NAME = "globalname";
 
-    private static final int NEVER = 101;
+    private static final int SPILL_DISABLED = 101;
 
     @Override
     public String name() {
@@ -28,32 +28,32 @@ public final class GlobalNameSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         List<GlobalZone.NameServer> nameServers = new ArrayList<>();
-        int spill = NEVER;
+        int spillPercent = SPILL_DISABLED;
         Optional<List<DomainName>> fallthrough = Optional.empty();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
-                case "ns" -> nameServers.add(nameServer(line));
+            switch (line.keyword()) {
+                case "ns" -> nameServers.add(parseNameServer(line));
                 case "spill" -> {
                     if (line.args().size() != 1) {
                         throw line.wrongArguments();
                     }
-                    spill = Words.number(line.args().getFirst(), 1, 100);
+                    spillPercent = DirectiveArguments.integer(line.args().getFirst(), 1, 100);
                 }
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
-        input.parts().federated();
+        input.context().markFederated();
         var catalog = input.services().catalog();
-        input.parts().readyWhen(name(), () -> catalog.current().isPresent());
+        input.context().readyWhen(name(), () -> catalog.current().isPresent());
         return Optional.of(
                 new GlobalNamePlugin(
                         new GlobalNamePlugin.Settings(
                                 input.zonesOrBlock(directive.args()),
                                 nameServers,
-                                spill,
+                                spillPercent,
                                 fallthrough),
                         input.services()));
     }
@@ -61,23 +61,23 @@ public final class GlobalNameSetup implements PluginSetup {
     /**
  * Parses {@code ns NAME [ADDRESS...]}.
  */
-    private static GlobalZone.NameServer nameServer(Directive line) {
+    private static GlobalZone.NameServer parseNameServer(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
         }
-        Token name = line.args().getFirst();
+        CorefileToken name = line.args().getFirst();
         List<byte[]> addresses = new ArrayList<>();
-        for (Token word : line.args().subList(1, line.args().size())) {
+        for (CorefileToken token : line.args().subList(1, line.args().size())) {
             try {
-                addresses.add(InetAddress.ofLiteral(word.text()).getAddress());
+                addresses.add(InetAddress.ofLiteral(token.text()).getAddress());
             } catch (IllegalArgumentException e) {
-                throw Words.problem(word, "\"" + word.text() + "\" is not an IP address");
+                throw DirectiveArguments.error(token, "\"" + token.text() + "\" is not an IP address");
             }
         }
         try {
             return new GlobalZone.NameServer(DomainName.parse(name.text()), List.copyOf(addresses));
         } catch (IllegalArgumentException e) {
-            throw Words.problem(name, "\"" + name.text() + "\" is not a domain name");
+            throw DirectiveArguments.error(name, "\"" + name.text() + "\" is not a domain name");
         }
     }
 }

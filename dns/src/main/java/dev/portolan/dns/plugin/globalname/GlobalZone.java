@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.globalname;
 
 import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.dns.names.EndpointRecords;
+import dev.portolan.dns.names.DnsEndpointParser;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -26,14 +26,14 @@ import java.util.stream.Collectors;
  */
 final class GlobalZone {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalZone.class);
-    private static final long NEGATIVE_TTL = 30;
-    private static final long NS_TTL = 3_600;
+    private static final long NEGATIVE_TTL_SECONDS = 30;
+    private static final long NS_TTL_SECONDS = 3_600;
 
-    private static final int MAX_GLUE = 64;
+    private static final int MAX_GLUE_RECORDS = 64;
 
     private final ServiceCatalog catalog;
     private final List<NameServer> nameServers;
-    private final Map<String, List<ResourceRecord>> parsed;
+    private final Map<String, List<ResourceRecord>> parsedRecords;
 
     /**
  * A name server configured with the {@code ns} option.
@@ -42,7 +42,7 @@ final class GlobalZone {
     record NameServer(DomainName name, List<byte[]> addresses) {
         List<ResourceRecord> glue(DomainName owner) {
             return addresses.stream()
-                    .map(address -> ResourceRecord.address(owner, NS_TTL, address))
+                    .map(address -> ResourceRecord.address(owner, NS_TTL_SECONDS, address))
                     .toList();
         }
     }
@@ -54,8 +54,8 @@ final class GlobalZone {
     private GlobalZone(
             ServiceCatalog catalog,
             List<NameServer> nameServers,
-            Map<String, List<ResourceRecord>> parsed) {
-        this.parsed = parsed;
+            Map<String, List<ResourceRecord>> parsedRecords) {
+        this.parsedRecords = parsedRecords;
         this.catalog = catalog;
         this.nameServers = nameServers;
     }
@@ -63,9 +63,9 @@ final class GlobalZone {
     /**
  * Returns the zone for a newer catalog. Reuses the parsed records if the published names are unchanged.
  */
-    GlobalZone in(ServiceCatalog next) {
+    GlobalZone withCatalog(ServiceCatalog next) {
         return next.globalNames().equals(catalog.globalNames())
-                ? new GlobalZone(next, nameServers, parsed)
+                ? new GlobalZone(next, nameServers, parsedRecords)
                 : new GlobalZone(next, nameServers);
     }
 
@@ -84,44 +84,44 @@ final class GlobalZone {
     /**
  * Walks from the apex to the query name and returns the response for the first delegation or DNAME, if any.
  */
-    Optional<Reply> redirection(Query query, DomainName zone) {
+    Optional<Reply> findReferralOrDname(Query query, DomainName zone) {
         List<String> labels = query.name().labelsBelow(zone);
         DomainName name = zone;
-        for (int left = labels.size(); left >= 0 && exists(name, zone); left--) {
+        for (int remainingLabels = labels.size(); remainingLabels >= 0 && exists(name, zone); remainingLabels--) {
             List<ResourceRecord> records = records(name);
             List<ResourceRecord> servers = ofType(records, RecordType.NS);
             // The DS records at a zone cut belong to the parent (RFC 4035 §3.1.4.1).
             if (!servers.isEmpty()
                     && !name.equals(zone)
-                    && (left > 0 || query.type() != RecordType.DS)) {
+                    && (remainingLabels > 0 || query.type() != RecordType.DS)) {
                 return Optional.of(
-                        Reply.bare(ResponseCode.NOERROR, 0, GlobalNameSetup.NAME, "")
+                        Reply.empty(ResponseCode.NOERROR, 0, GlobalNameSetup.NAME, "")
                                 .withSections(List.of(), servers, glue(servers, zone)));
             }
-            if (left > 0) {
+            if (remainingLabels > 0) {
                 List<ResourceRecord> dnames = ofType(records, RecordType.DNAME);
                 if (!dnames.isEmpty()) {
-                    return Optional.of(substitution(query.name(), dnames.getFirst()));
+                    return Optional.of(substituteDname(query.name(), dnames.getFirst()));
                 }
-                name = DomainName.below(name, labels.get(left - 1));
+                name = DomainName.below(name, labels.get(remainingLabels - 1));
             }
         }
         return Optional.empty();
     }
 
-    private static Reply substitution(DomainName name, ResourceRecord dname) {
+    private static Reply substituteDname(DomainName name, ResourceRecord dname) {
         DomainName target = dname.target().orElseThrow();
         if (name.length() - dname.owner().length() + target.length() > DomainName.MAX_LENGTH) {
             return Reply.failure(ResponseCode.YXDOMAIN, GlobalNameSetup.NAME, "");
         }
         ResourceRecord alias =
                 ResourceRecord.name(
-                        name, RecordType.CNAME, dname.ttl(), name.moved(dname.owner(), target));
+                        name, RecordType.CNAME, dname.ttl(), name.replaceSuffix(dname.owner(), target));
         return Reply.answer(GlobalNameSetup.NAME, List.of(dname, alias), List.of());
     }
 
     /** Returns the GlobalName of a name, unless the Corefile gives that name to a name server. */
-    Optional<GlobalName> service(DomainName name) {
+    Optional<GlobalName> findGlobalName(DomainName name) {
         return isNameServer(name)
                 ? Optional.empty()
                 : catalog.globalNames().service(hostname(name));
@@ -131,16 +131,16 @@ final class GlobalZone {
  * Answers from static records, including wildcards. Returns empty if the name has neither records nor a GlobalName.
  */
     Optional<Reply> answer(Query query, DomainName zone) {
-        List<ResourceRecord> all = new ArrayList<>(records(source(query.name(), zone)));
+        List<ResourceRecord> all = new ArrayList<>(records(sourceOfSynthesis(query.name(), zone)));
         if (query.name().equals(zone)) {
             all.removeIf(record ->
                     record.type() == RecordType.CNAME
                             || (record.type() == RecordType.NS && !nameServers.isEmpty()));
             all.add(soa(query, zone));
             nameServers.forEach(server ->
-                    all.add(ResourceRecord.name(zone, RecordType.NS, NS_TTL, server.name())));
+                    all.add(ResourceRecord.name(zone, RecordType.NS, NS_TTL_SECONDS, server.name())));
         }
-        if (all.isEmpty() && service(query.name()).isEmpty()) {
+        if (all.isEmpty() && findGlobalName(query.name()).isEmpty()) {
             return Optional.empty();
         }
         List<ResourceRecord> answers =
@@ -151,16 +151,16 @@ final class GlobalZone {
                         .toList();
         return Optional.of(
                 answers.isEmpty()
-                        ? none(query, zone, ResponseCode.NOERROR)
+                        ? negativeAnswer(query, zone, ResponseCode.NOERROR)
                         : Reply.answer(GlobalNameSetup.NAME, answers, glue(answers, zone)));
     }
 
     /** Returns the negative answer for a name without any records. */
-    Reply absent(Query query, DomainName zone) {
-        return none(
+    Reply answerMissingName(Query query, DomainName zone) {
+        return negativeAnswer(
                 query,
                 zone,
-                exists(source(query.name(), zone), zone)
+                exists(sourceOfSynthesis(query.name(), zone), zone)
                         ? ResponseCode.NOERROR
                         : ResponseCode.NXDOMAIN);
     }
@@ -169,7 +169,7 @@ final class GlobalZone {
      * Returns the name if it exists, or else the wildcard at its closest encloser (RFC 4592
      * §3.3.1).
      */
-    private DomainName source(DomainName name, DomainName zone) {
+    private DomainName sourceOfSynthesis(DomainName name, DomainName zone) {
         DomainName encloser = zone;
         for (String label : name.labelsBelow(zone).reversed()) {
             DomainName child = DomainName.below(encloser, label);
@@ -198,11 +198,11 @@ final class GlobalZone {
                 .filter(target -> target.isWithin(zone) || isNameServer(target))
                 .flatMap(target -> records(target).stream())
                 .filter(record -> record.type() == RecordType.A || record.type() == RecordType.AAAA)
-                .limit(MAX_GLUE)
+                .limit(MAX_GLUE_RECORDS)
                 .toList();
     }
 
-    Reply none(Query query, DomainName zone, int code) {
+    Reply negativeAnswer(Query query, DomainName zone, int code) {
         return Reply.negative(GlobalNameSetup.NAME, code, soa(query, zone));
     }
 
@@ -213,13 +213,13 @@ final class GlobalZone {
         DomainName apex = query.name().suffixLike(zone);
         return ResourceRecord.soa(
                 apex,
-                NEGATIVE_TTL,
+                NEGATIVE_TTL_SECONDS,
                 nameServers.isEmpty()
                         ? DomainName.below(apex, "ns", "dns")
                         : nameServers.getFirst().name(),
                 DomainName.below(apex, "hostmaster"),
                 catalog.revision().value(),
-                NEGATIVE_TTL);
+                NEGATIVE_TTL_SECONDS);
     }
 
     private boolean isNameServer(DomainName name) {
@@ -238,7 +238,7 @@ final class GlobalZone {
         List<DnsEndpoint.Endpoint> endpoints = catalog.globalNames().records(hostname);
         return endpoints.isEmpty()
                 ? List.of()
-                : parsed.computeIfAbsent(hostname, _ -> parse(endpoints));
+                : parsedRecords.computeIfAbsent(hostname, _ -> parse(endpoints));
     }
 
     /**
@@ -248,7 +248,7 @@ final class GlobalZone {
         List<ResourceRecord> records = new ArrayList<>();
         for (DnsEndpoint.Endpoint endpoint : endpoints) {
             try {
-                records.addAll(EndpointRecords.parse(endpoint));
+                records.addAll(DnsEndpointParser.parse(endpoint));
             } catch (IllegalArgumentException e) {
                 // The object's status reports this to its author.
                 LOG.debug("event=dns.record.unreadable name={}", endpoint.dnsName(), e);

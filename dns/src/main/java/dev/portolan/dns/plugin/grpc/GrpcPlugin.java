@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.grpc;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.upstream.UpstreamOrder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
@@ -23,22 +23,22 @@ final class GrpcPlugin implements Plugin {
     /**
  * The time limit for all attempts of one query.
  */
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration ATTEMPT = Duration.ofSeconds(2);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
-    private final GrpcSettings settings;
+    private final GrpcPluginSettings settings;
     private final UpstreamOrder order;
-    private final GrpcCalls calls;
+    private final DnsGrpcClient client;
     private final List<GrpcUpstream> upstreams;
 
-    GrpcPlugin(GrpcSettings settings, Services services) {
+    GrpcPlugin(GrpcPluginSettings settings, PluginServices services) {
         this.settings = settings;
         this.order = new UpstreamOrder(settings.policy(), services.random());
-        this.calls = new GrpcCalls(settings.tls(), settings.connections());
+        this.client = new DnsGrpcClient(settings.tls(), settings.maxConnections());
         this.upstreams =
                 settings.upstreams().stream()
-                        .map(upstream -> new GrpcUpstream(upstream, settings, calls, services))
+                        .map(upstream -> new GrpcUpstream(upstream, settings, client, services))
                         .toList();
     }
 
@@ -46,10 +46,10 @@ final class GrpcPlugin implements Plugin {
  * Starts the gRPC client. Closing the result stops the client and the health checks.
  */
     AutoCloseable start() {
-        calls.start();
+        client.start();
         return () -> {
             upstreams.forEach(GrpcUpstream::close);
-            calls.close();
+            client.close();
         };
     }
 
@@ -64,33 +64,33 @@ final class GrpcPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
-        if (settings.names().stream().noneMatch(names -> names.contain(name))) {
+        if (settings.names().stream().noneMatch(names -> names.contains(name))) {
             return next.handle(request);
         }
-        Reply reply = ask(request);
-        boolean handsOn =
+        Reply reply = forward(request);
+        boolean fallsThrough =
                 reply.code() == ResponseCode.NXDOMAIN
                         && settings.fallthrough().stream().anyMatch(name::isWithin);
-        return handsOn ? next.handle(request) : reply;
+        return fallsThrough ? next.handle(request) : reply;
     }
 
-    private Reply ask(Request request) {
+    private Reply forward(Request request) {
         List<GrpcUpstream> healthy =
                 upstreams.stream().filter(upstream -> !upstream.health().isDown()).toList();
-        Reply last = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
-        long start = System.nanoTime();
+        Reply lastFailure = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
+        long startNanos = System.nanoTime();
         for (GrpcUpstream upstream : order.of(healthy.isEmpty() ? upstreams : healthy)) {
-            Duration left = DEADLINE.minusNanos(System.nanoTime() - start);
-            if (!left.isPositive()) {
+            Duration remaining = TOTAL_TIMEOUT.minusNanos(System.nanoTime() - startNanos);
+            if (!remaining.isPositive()) {
                 break;
             }
             try {
-                return upstream.ask(request.query(), left.compareTo(ATTEMPT) < 0 ? left : ATTEMPT);
+                return upstream.resolve(request.query(), remaining.compareTo(ATTEMPT_TIMEOUT) < 0 ? remaining : ATTEMPT_TIMEOUT);
             } catch (IOException e) {
-                upstream.health().suspect();
-                last =
+                upstream.health().onQueryFailed();
+                lastFailure =
                         Reply.failure(
                                 ResponseCode.SERVFAIL,
                                 ExtendedError.NETWORK_ERROR,
@@ -98,6 +98,6 @@ final class GrpcPlugin implements Plugin {
                                 upstream + ": " + e.getMessage());
             }
         }
-        return last;
+        return lastFailure;
     }
 }

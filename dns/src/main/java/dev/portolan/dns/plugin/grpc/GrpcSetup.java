@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.upstream.ResolvConf;
 import dev.portolan.dns.upstream.UpstreamOptions;
 import dev.portolan.dns.wire.DomainName;
@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public final class GrpcSetup implements PluginSetup {
     private static final int MAX_CONNECTIONS = 100;
-    private static final String UNIX = "unix://";
+    private static final String UNIX_SCHEME = "unix://";
 
     @Override
     public String name() {
@@ -33,81 +33,81 @@ public final class GrpcSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         var common = new UpstreamOptions(directive, input);
-        var options = new Options(common, input);
-        directive.block().forEach(line -> options.read(directive, line));
+        var options = new OptionsParser(common, input);
+        directive.block().forEach(line -> options.parseLine(directive, line));
         var plugin = new GrpcPlugin(options.settings(), input.services());
-        input.parts().preparation(plugin::start);
+        input.context().addStartupTask(plugin::start);
         return Optional.of(plugin);
     }
 
     /**
  * Collects the options in the directive's block, line by line.
  */
-    private static final class Options {
+    private static final class OptionsParser {
         private final UpstreamOptions common;
         private final SetupInput input;
         private List<DomainName> fallthrough = List.of();
-        private int connections = 1;
+        private int maxConnections = 1;
         private Duration healthInterval = Duration.ofMillis(500);
         private int maxFails;
 
-        Options(UpstreamOptions common, SetupInput input) {
+        OptionsParser(UpstreamOptions common, SetupInput input) {
             this.common = common;
             this.input = input;
         }
 
-        void read(Directive directive, Directive line) {
-            if (common.read(line)) {
+        void parseLine(Directive directive, Directive line) {
+            if (common.parseProperty(line)) {
                 return;
             }
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                case "pool_size" -> connections = number(line, 1, MAX_CONNECTIONS);
-                case "max_fails" -> maxFails = number(line, 0, Integer.MAX_VALUE);
+                case "pool_size" -> maxConnections = parseNumber(line, 1, MAX_CONNECTIONS);
+                case "max_fails" -> maxFails = parseNumber(line, 0, Integer.MAX_VALUE);
                 case "health_check" -> {
-                    line.onlyWord();
-                    healthInterval = Words.positive(line, line.args().getFirst());
+                    line.singleArg();
+                    healthInterval = DirectiveArguments.positiveDuration(line, line.args().getFirst());
                 }
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
 
-        private static int number(Directive line, int min, int max) {
-            line.onlyWord();
-            return Words.number(line.args().getFirst(), min, max);
+        private static int parseNumber(Directive line, int min, int max) {
+            line.singleArg();
+            return DirectiveArguments.integer(line.args().getFirst(), min, max);
         }
 
-        GrpcSettings settings() {
-            return new GrpcSettings(
-                    common.names(),
-                    common.upstreams(this::destinations),
+        GrpcPluginSettings settings() {
+            return new GrpcPluginSettings(
+                    common.forwardZones(),
+                    common.upstreams(this::parseDestinations),
                     common.policy(),
                     fallthrough,
-                    common.mentionsTls() ? Optional.of(common.tls()) : Optional.empty(),
-                    connections,
+                    common.hasTlsOptions() ? Optional.of(common.tls()) : Optional.empty(),
+                    maxConnections,
                     healthInterval,
                     maxFails);
         }
 
-        private List<GrpcSettings.Destination> destinations(String text) {
-            if (text.startsWith(UNIX)) {
-                String path = text.substring(UNIX.length());
+        private List<GrpcPluginSettings.Destination> parseDestinations(String text) {
+            if (text.startsWith(UNIX_SCHEME)) {
+                String path = text.substring(UNIX_SCHEME.length());
                 return List.of(
-                        new GrpcSettings.Destination(
+                        new GrpcPluginSettings.Destination(
                                 text, SocketAddress.domainSocketAddress(path)));
             }
             return ResolvConf.addresses(text).stream()
                     .map(address ->
-                            new GrpcSettings.Destination(address.toString(), address(address)))
+                            new GrpcPluginSettings.Destination(address.toString(), toSocketAddress(address)))
                     .toList();
         }
 
         /**
  * Builds the socket address. If {@code tls_servername} is set, it becomes the host name, against which the certificate is verified.
  */
-        private SocketAddress address(HostPort upstream) {
+        private SocketAddress toSocketAddress(HostPort upstream) {
             String address = upstream.host();
             if (common.serverName().isEmpty()) {
                 return SocketAddress.inetSocketAddress(

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.grpc;
 
 import dev.portolan.dns.plugin.RequestTimer;
-import dev.portolan.dns.plugin.Services;
-import dev.portolan.dns.upstream.Question;
+import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.upstream.UpstreamHealth;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
@@ -27,8 +27,8 @@ import java.util.random.RandomGenerator;
 final class GrpcUpstream implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final GrpcSettings.Destination destination;
-    private final GrpcCalls calls;
+    private final GrpcPluginSettings.Destination destination;
+    private final DnsGrpcClient client;
     private final RandomGenerator random;
     private final MeterRegistry registry;
     private final Counter requests;
@@ -36,12 +36,12 @@ final class GrpcUpstream implements AutoCloseable {
     private final UpstreamHealth health;
 
     GrpcUpstream(
-            GrpcSettings.Destination destination,
-            GrpcSettings settings,
-            GrpcCalls calls,
-            Services services) {
+            GrpcPluginSettings.Destination destination,
+            GrpcPluginSettings settings,
+            DnsGrpcClient client,
+            PluginServices services) {
         this.destination = destination;
-        this.calls = calls;
+        this.client = client;
         this.random = services.random();
         this.registry = services.registry();
         String to = destination.label();
@@ -50,12 +50,12 @@ final class GrpcUpstream implements AutoCloseable {
                 RequestTimer.builder("coredns_grpc_request_duration")
                         .tags("to", to)
                         .register(registry);
-        Query root = Query.of(DomainName.ROOT, RecordType.NS).with(Flags.RECURSION_DESIRED, true);
+        Query probe = Query.of(DomainName.ROOT, RecordType.NS).withFlag(HeaderFlags.RECURSION_DESIRED, true);
         this.health =
                 new UpstreamHealth(
                         settings.healthInterval(),
                         settings.maxFails(),
-                        () -> exchange(root, PROBE_TIMEOUT),
+                        () -> exchange(probe, PROBE_TIMEOUT),
                         registry.counter("coredns_grpc_healthcheck_failures", "to", to));
     }
 
@@ -67,11 +67,11 @@ final class GrpcUpstream implements AutoCloseable {
  * Sends a query and records its metrics.
  * @throws IOException if no valid response arrives in time
  */
-    Reply ask(Query query, Duration timeout) throws IOException {
-        long start = System.nanoTime();
+    Reply resolve(Query query, Duration timeout) throws IOException {
+        long startNanos = System.nanoTime();
         requests.increment();
         Reply reply = exchange(query, timeout);
-        durations.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+        durations.record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
         registry.counter(
                         "coredns_grpc_responses",
                         "to",
@@ -86,11 +86,11 @@ final class GrpcUpstream implements AutoCloseable {
  * Sends a query, and maps the gRPC status NOT_FOUND to NXDOMAIN.
  */
     private Reply exchange(Query query, Duration timeout) throws IOException {
-        Question question = Question.of(query, random.nextInt(0x10000));
-        Optional<byte[]> answer = calls.ask(destination.address(), question.bytes(), timeout);
-        return answer.isPresent()
-                ? question.read(answer.get(), answer.get().length, GrpcPlugin.NAME)
-                : Reply.bare(ResponseCode.NXDOMAIN, 0, GrpcPlugin.NAME, "");
+        UpstreamQuery upstreamQuery = UpstreamQuery.of(query, random.nextInt(0x10000));
+        Optional<byte[]> response = client.exchange(destination.address(), upstreamQuery.bytes(), timeout);
+        return response.isPresent()
+                ? upstreamQuery.parseResponse(response.get(), response.get().length, GrpcPlugin.NAME)
+                : Reply.empty(ResponseCode.NXDOMAIN, 0, GrpcPlugin.NAME, "");
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.grpc_server;
 
 import dev.portolan.dns.plugin.HttpLimits;
-import dev.portolan.dns.plugin.Listening;
+import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -21,10 +21,10 @@ public final class GrpcServerSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         HttpLimits limits =
-                Listening.DEFAULT
+                ListenerOptions.DEFAULT
                         .grpc()
-                        .with(input, Set.of(HttpLimits.MAX_STREAMS, HttpLimits.MAX_CONNECTIONS));
-        input.parts().listen(how -> how.withGrpc(limits));
+                        .withOverrides(input, Set.of(HttpLimits.MAX_STREAMS, HttpLimits.MAX_CONNECTIONS));
+        input.context().configureListeners(listenerSettings -> listenerSettings.withGrpc(limits));
         return Optional.empty();
     }
 }

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.header;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 
@@ -15,17 +15,17 @@ import java.util.List;
 final class HeaderPlugin implements Plugin {
     /**
  * A change to one flag.
- * @param flag a constant from {@link Flags}
+ * @param flag a constant from {@link HeaderFlags}
  * @param set true to set the flag, false to clear it
  */
     record Rule(int flag, boolean set) {}
 
     private final List<Rule> queryRules;
-    private final List<Rule> replyRules;
+    private final List<Rule> responseRules;
 
-    HeaderPlugin(List<Rule> queryRules, List<Rule> replyRules) {
+    HeaderPlugin(List<Rule> queryRules, List<Rule> responseRules) {
         this.queryRules = List.copyOf(queryRules);
-        this.replyRules = List.copyOf(replyRules);
+        this.responseRules = List.copyOf(responseRules);
     }
 
     @Override
@@ -34,27 +34,27 @@ final class HeaderPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         if (queryRules.isEmpty()) {
-            return changed(next.handle(request));
+            return applyResponseRules(next.handle(request));
         }
         Query query = request.query();
         for (Rule rule : queryRules) {
-            query = query.with(rule.flag(), rule.set());
+            query = query.withFlag(rule.flag(), rule.set());
         }
         Reply reply = next.handle(request.withQuery(query));
         // The response echoes the RD flag of the rewritten query.
-        boolean desired = query.recursionDesired();
-        return changed(
-                desired == request.query().recursionDesired()
+        boolean recursionDesired = query.recursionDesired();
+        return applyResponseRules(
+                recursionDesired == request.query().recursionDesired()
                         ? reply
-                        : reply.with(Flags.RECURSION_DESIRED, desired));
+                        : reply.withFlag(HeaderFlags.RECURSION_DESIRED, recursionDesired));
     }
 
-    private Reply changed(Reply reply) {
+    private Reply applyResponseRules(Reply reply) {
         Reply changed = reply;
-        for (Rule rule : replyRules) {
-            changed = changed.with(rule.flag(), rule.set());
+        for (Rule rule : responseRules) {
+            changed = changed.withFlag(rule.flag(), rule.set());
         }
         return changed;
     }

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.header;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.header.HeaderPlugin.Rule;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,54 +26,54 @@ public final class HeaderSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<Rule> queryRules = new ArrayList<>();
-        List<Rule> replyRules = new ArrayList<>();
+        List<Rule> responseRules = new ArrayList<>();
         for (Directive directive : input.directives()) {
             if (!directive.args().isEmpty() || directive.block().isEmpty()) {
                 throw directive.wrongArguments();
             }
             for (Directive line : directive.block()) {
-                switch (line.word().toLowerCase(Locale.ROOT)) {
-                    case "query" -> queryRules.addAll(rules(line));
-                    case "response" -> replyRules.addAll(rules(line));
+                switch (line.keyword().toLowerCase(Locale.ROOT)) {
+                    case "query" -> queryRules.addAll(parseRules(line));
+                    case "response" -> responseRules.addAll(parseRules(line));
                     default ->
-                            throw line.problem(
+                            throw line.error(
                                     "invalid selector="
-                                            + line.word()
+                                            + line.keyword()
                                             + " should be query or response");
                 }
             }
         }
-        return Optional.of(new HeaderPlugin(queryRules, replyRules));
+        return Optional.of(new HeaderPlugin(queryRules, responseRules));
     }
 
-    private static List<Rule> rules(Directive line) {
+    private static List<Rule> parseRules(Directive line) {
         if (line.args().isEmpty()) {
-            throw line.problem("no flag action provided");
+            throw line.error("no flag action provided");
         }
-        Token action = line.args().getFirst();
+        CorefileToken action = line.args().getFirst();
         boolean set =
                 switch (action.text().toLowerCase(Locale.ROOT)) {
                     case "set" -> true;
                     case "clear" -> false;
                     default ->
-                            throw Words.problem(
+                            throw DirectiveArguments.error(
                                     action,
                                     "unknown flag action="
                                             + action.text()
                                             + ", should be set or clear");
                 };
         if (line.args().size() == 1) {
-            throw line.problem("invalid length for flags, at least one should be provided");
+            throw line.error("invalid length for flags, at least one should be provided");
         }
-        return line.args().stream().skip(1).map(flag -> new Rule(flag(flag), set)).toList();
+        return line.args().stream().skip(1).map(flag -> new Rule(parseFlag(flag), set)).toList();
     }
 
-    private static int flag(Token word) {
-        return switch (word.text().toLowerCase(Locale.ROOT)) {
-            case "aa" -> Flags.AUTHORITATIVE;
-            case "ra" -> Flags.RECURSION_AVAILABLE;
-            case "rd" -> Flags.RECURSION_DESIRED;
-            default -> throw Words.problem(word, "unknown/unsupported flag=" + word.text());
+    private static int parseFlag(CorefileToken token) {
+        return switch (token.text().toLowerCase(Locale.ROOT)) {
+            case "aa" -> HeaderFlags.AUTHORITATIVE;
+            case "ra" -> HeaderFlags.RECURSION_AVAILABLE;
+            case "rd" -> HeaderFlags.RECURSION_DESIRED;
+            default -> throw DirectiveArguments.error(token, "unknown/unsupported flag=" + token.text());
         };
     }
 }

@@ -3,10 +3,10 @@ package dev.portolan.dns.plugin.health;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.ServerParts.Page;
-import dev.portolan.dns.plugin.ServerParts.PageContent;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
+import dev.portolan.dns.plugin.ServerContext.HttpContent;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -24,23 +24,23 @@ public final class HealthSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (directive.args().size() > 1) {
             throw directive.wrongArguments();
         }
         for (Directive line : directive.block()) {
-            if (!line.word().equals("lameduck") || line.args().size() != 1) {
+            if (!line.keyword().equals("lameduck") || line.args().size() != 1) {
                 throw line.wrongArguments();
             }
-            input.parts().lameduck(Words.duration(line.args().getFirst()));
+            input.context().setLameduck(DirectiveArguments.duration(line.args().getFirst()));
         }
         InetSocketAddress address =
                 directive.args().isEmpty()
                         ? new InetSocketAddress(DEFAULT_PORT)
-                        : Words.listen(directive.args().getFirst());
-        var page = new Page("health", address, "/health", () -> PageContent.text(200, "OK"));
-        if (input.parts().page(page) && address.getPort() != 0) {
-            input.parts().task(() -> new SelfCheck(page, input.services().registry()).start());
+                        : DirectiveArguments.listenAddress(directive.args().getFirst());
+        var endpoint = new HttpEndpoint("health", address, "/health", () -> HttpContent.text(200, "OK"));
+        if (input.context().addHttpEndpoint(endpoint) && address.getPort() != 0) {
+            input.context().addTask(() -> new HealthSelfCheck(endpoint, input.services().registry()).start());
         }
         return Optional.empty();
     }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.hosts;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.WatchedFile;
@@ -20,13 +20,13 @@ final class HostsPlugin implements Plugin {
     /**
  * The options of the {@code hosts} directive.
  * @param fallthrough the zones in which unknown names go to the next plugin
- * @param handsOnOtherTypes whether query types other than A, AAAA and PTR also fall through in those zones
+ * @param fallthroughUnsupported whether query types other than A, AAAA and PTR also fall through in those zones
  */
     record Settings(
             List<DomainName> zones,
-            int ttl,
+            int ttlSeconds,
             List<DomainName> fallthrough,
-            boolean handsOnOtherTypes) {}
+            boolean fallthroughUnsupported) {}
 
     private final Settings settings;
     private final WatchedFile<HostsTable> file;
@@ -44,40 +44,40 @@ final class HostsPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
-        HostsTable written = file.value();
+        HostsTable fileTable = file.value();
         return switch (request.query().type()) {
             case RecordType.PTR -> {
                 List<ResourceRecord> records = new ArrayList<>();
-                addNames(records, name, written.namesOf(name));
-                addNames(records, name, inline.namesOf(name));
+                addPtrRecords(records, name, fileTable.ptrTargets(name));
+                addPtrRecords(records, name, inline.ptrTargets(name));
                 yield records.isEmpty() ? next.handle(request) : answer(records);
             }
             case RecordType.A -> {
                 List<ResourceRecord> records = new ArrayList<>();
-                addAddresses(records, name, written.ipv4(name));
-                addAddresses(records, name, inline.ipv4(name));
-                yield answerOrElse(records, written, request, next);
+                addAddressRecords(records, name, fileTable.ipv4(name));
+                addAddressRecords(records, name, inline.ipv4(name));
+                yield answerOrFallThrough(records, fileTable, request, next);
             }
             case RecordType.AAAA -> {
                 List<ResourceRecord> records = new ArrayList<>();
-                addAddresses(records, name, written.ipv6(name));
-                addAddresses(records, name, inline.ipv6(name));
-                yield answerOrElse(records, written, request, next);
+                addAddressRecords(records, name, fileTable.ipv6(name));
+                addAddressRecords(records, name, inline.ipv6(name));
+                yield answerOrFallThrough(records, fileTable, request, next);
             }
             default ->
-                    settings.handsOnOtherTypes() && isWithin(settings.fallthrough(), name)
+                    settings.fallthroughUnsupported() && isWithin(settings.fallthrough(), name)
                             ? next.handle(request)
-                            : answerOrElse(List.of(), written, request, next);
+                            : answerOrFallThrough(List.of(), fileTable, request, next);
         };
     }
 
     /**
  * Returns the records, NODATA, or the next plugin's response. Without fallthrough an unknown name gets SERVFAIL, as in CoreDNS, because there is no SOA record for an NXDOMAIN response.
  */
-    private Reply answerOrElse(
-            List<ResourceRecord> records, HostsTable written, Request request, Handler next) {
+    private Reply answerOrFallThrough(
+            List<ResourceRecord> records, HostsTable fileTable, Request request, QueryHandler next) {
         DomainName name = request.query().name();
         if (!records.isEmpty()) {
             return answer(records);
@@ -85,7 +85,7 @@ final class HostsPlugin implements Plugin {
         if (!isWithin(settings.zones(), name)) {
             return next.handle(request);
         }
-        if (exists(written, name) || exists(inline, name)) {
+        if (exists(fileTable, name) || exists(inline, name)) {
             return answer(records);
         }
         return isWithin(settings.fallthrough(), name)
@@ -97,15 +97,15 @@ final class HostsPlugin implements Plugin {
         return Reply.answer(name(), records, List.of());
     }
 
-    private void addNames(List<ResourceRecord> to, DomainName owner, List<DomainName> names) {
+    private void addPtrRecords(List<ResourceRecord> records, DomainName owner, List<DomainName> names) {
         for (DomainName name : names) {
-            to.add(ResourceRecord.name(owner, RecordType.PTR, settings.ttl(), name));
+            records.add(ResourceRecord.name(owner, RecordType.PTR, settings.ttlSeconds(), name));
         }
     }
 
-    private void addAddresses(List<ResourceRecord> to, DomainName owner, List<byte[]> addresses) {
+    private void addAddressRecords(List<ResourceRecord> records, DomainName owner, List<byte[]> addresses) {
         for (byte[] address : addresses) {
-            to.add(ResourceRecord.address(owner, settings.ttl(), address));
+            records.add(ResourceRecord.address(owner, settings.ttlSeconds(), address));
         }
     }
 

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.hosts;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.plugin.WatchedFile;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import io.micrometer.core.instrument.Gauge;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code hosts [FILE [ZONES...]] { LINES; ttl N; no_reverse; reload DURATION; fallthrough [ZONES...]; fallthrough_unsupported }}.
  */
 public final class HostsSetup implements PluginSetup {
-    private static final int DEFAULT_TTL = 3600;
+    private static final int DEFAULT_TTL_SECONDS = 3600;
 
     @Override
     public String name() {
@@ -31,80 +31,80 @@ public final class HostsSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        List<Token> args = directive.args();
+        Directive directive = input.singleDirective();
+        List<CorefileToken> args = directive.args();
         List<DomainName> zones =
                 input.zonesOrBlock(args.isEmpty() ? args : args.subList(1, args.size()));
         List<String> inline = new ArrayList<>();
-        int ttl = DEFAULT_TTL;
+        int ttl = DEFAULT_TTL_SECONDS;
         boolean reverse = true;
-        Duration reload = Duration.ofSeconds(5);
+        Duration reloadInterval = Duration.ofSeconds(5);
         List<DomainName> fallthrough = List.of();
-        boolean handsOnOtherTypes = false;
+        boolean fallthroughUnsupported = false;
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "ttl" -> {
-                    line.onlyWord();
-                    ttl = Words.number(line.args().getFirst(), 1, 65_535);
+                    line.singleArg();
+                    ttl = DirectiveArguments.integer(line.args().getFirst(), 1, 65_535);
                 }
                 case "no_reverse" -> reverse = false;
                 case "reload" -> {
-                    line.onlyWord();
-                    reload = Words.duration(line.args().getFirst());
+                    line.singleArg();
+                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
                 }
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 case "fallthrough_unsupported" -> {
                     if (!line.args().isEmpty()) {
                         throw line.wrongArguments();
                     }
-                    handsOnOtherTypes = true;
+                    fallthroughUnsupported = true;
                 }
                 default -> {
-                    if (!fallthrough.isEmpty() || line.args().isEmpty() || !isAddress(line)) {
-                        throw directive.unknown(line);
+                    if (!fallthrough.isEmpty() || line.args().isEmpty() || !startsWithAddress(line)) {
+                        throw directive.unknownProperty(line);
                     }
-                    inline.add(line.word() + " " + String.join(" ", line.words()));
+                    inline.add(line.keyword() + " " + String.join(" ", line.argValues()));
                 }
             }
         }
-        boolean leadsBack = reverse;
+        boolean generatePtr = reverse;
         var file =
                 new WatchedFile<>(
-                        input.path(args.isEmpty() ? "/etc/hosts" : args.getFirst().text()),
-                        reload,
-                        lines -> HostsTable.of(lines, zones, leadsBack),
+                        input.resolvePath(args.isEmpty() ? "/etc/hosts" : args.getFirst().text()),
+                        reloadInterval,
+                        lines -> HostsTable.parse(lines, zones, generatePtr),
                         HostsTable.EMPTY);
-        input.parts().beforeServing(file::read);
-        input.parts().task(file::start);
-        input.parts().task(() -> measure(file, input.services().registry()));
+        input.context().beforeServing(file::reloadIfChanged);
+        input.context().addTask(file::start);
+        input.context().addTask(() -> registerMetrics(file, input.services().registry()));
         return Optional.of(
                 new HostsPlugin(
-                        new HostsPlugin.Settings(zones, ttl, fallthrough, handsOnOtherTypes),
+                        new HostsPlugin.Settings(zones, ttl, fallthrough, fallthroughUnsupported),
                         file,
-                        HostsTable.of(inline, zones, reverse)));
+                        HostsTable.parse(inline, zones, reverse)));
     }
 
-    private static AutoCloseable measure(WatchedFile<HostsTable> file, MeterRegistry registry) {
+    private static AutoCloseable registerMetrics(WatchedFile<HostsTable> file, MeterRegistry registry) {
         Gauge entries =
-                Gauge.builder("coredns_hosts_entries", file, of -> of.value().size())
+                Gauge.builder("coredns_hosts_entries", file, watched -> watched.value().size())
                         .description("Number of records loaded from the hosts file.")
                         .tag("hostsfile", file.path().toString())
                         .register(registry);
-        Gauge time =
+        Gauge modifiedTime =
                 Gauge.builder(
                                 "coredns_hosts_reload_timestamp",
                                 file,
-                                of -> of.modified().toMillis() / 1e3)
+                                watched -> watched.modified().toMillis() / 1e3)
                         .description("Modification time of the loaded hosts file.")
                         .baseUnit("seconds")
                         .register(registry);
         return () -> {
             registry.remove(entries);
-            registry.remove(time);
+            registry.remove(modifiedTime);
         };
     }
 
-    private static boolean isAddress(Directive line) {
-        return IpLiteral.parse(line.word().replaceFirst("%.*", "")).isPresent();
+    private static boolean startsWithAddress(Directive line) {
+        return IpLiteral.parse(line.keyword().replaceFirst("%.*", "")).isPresent();
     }
 }

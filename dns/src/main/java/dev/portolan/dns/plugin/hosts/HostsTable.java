@@ -20,48 +20,48 @@ final class HostsTable {
 
     private final Map<DomainName, List<byte[]>> ipv4 = new HashMap<>();
     private final Map<DomainName, List<byte[]>> ipv6 = new HashMap<>();
-    private final Map<DomainName, List<DomainName>> names = new HashMap<>();
+    private final Map<DomainName, List<DomainName>> ptrTargets = new HashMap<>();
     private boolean hasWildcards;
 
     private HostsTable() {}
 
     /**
  * Parses hosts lines. Skips lines that do not start with an IP address, as resolvers do, and names that are invalid or outside the zones.
- * @param reverse whether to create PTR entries
+ * @param generatePtr whether to create PTR entries
  */
-    static HostsTable of(List<String> lines, List<DomainName> zones, boolean reverse) {
+    static HostsTable parse(List<String> lines, List<DomainName> zones, boolean generatePtr) {
         var table = new HostsTable();
         for (String line : lines) {
             int comment = line.indexOf('#');
-            String[] words =
+            String[] fields =
                     (comment < 0 ? line : line.substring(0, comment)).strip().split("\\s+");
-            Optional<byte[]> address = IpLiteral.parse(withoutScope(words[0]));
-            for (int i = 1; i < words.length && address.isPresent(); i++) {
-                Optional<DomainName> name = name(words[i]);
+            Optional<byte[]> address = IpLiteral.parse(withoutScope(fields[0]));
+            for (int i = 1; i < fields.length && address.isPresent(); i++) {
+                Optional<DomainName> name = parseName(fields[i]);
                 if (name.isPresent() && zones.stream().anyMatch(name.get()::isWithin)) {
-                    table.add(name.get(), address.get(), reverse);
+                    table.add(name.get(), address.get(), generatePtr);
                 }
             }
         }
         return table;
     }
 
-    private static Optional<DomainName> name(String word) {
+    private static Optional<DomainName> parseName(String token) {
         try {
-            return Optional.of(DomainName.parse(word));
+            return Optional.of(DomainName.parse(token));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    private void add(DomainName name, byte[] address, boolean reverse) {
+    private void add(DomainName name, byte[] address, boolean generatePtr) {
         (address.length == 4 ? ipv4 : ipv6)
                 .computeIfAbsent(name, key -> new ArrayList<>())
                 .add(address);
-        if (name.beginsWith(WILDCARD)) {
+        if (name.hasFirstLabel(WILDCARD)) {
             hasWildcards = true;
-        } else if (reverse) {
-            names.computeIfAbsent(ReverseZones.nameOf(address), key -> new ArrayList<>()).add(name);
+        } else if (generatePtr) {
+            ptrTargets.computeIfAbsent(ReverseZones.nameOf(address), key -> new ArrayList<>()).add(name);
         }
     }
 
@@ -76,15 +76,15 @@ final class HostsTable {
     /**
  * Returns the host names for a name in {@code in-addr.arpa} or {@code ip6.arpa}.
  */
-    List<DomainName> namesOf(DomainName reverse) {
-        return names.getOrDefault(reverse, List.of());
+    List<DomainName> ptrTargets(DomainName reverseName) {
+        return ptrTargets.getOrDefault(reverseName, List.of());
     }
 
     /**
  * Returns the total number of A, AAAA and PTR records.
  */
     int size() {
-        return size(ipv4) + size(ipv6) + size(names);
+        return size(ipv4) + size(ipv6) + size(ptrTargets);
     }
 
     private List<byte[]> find(Map<DomainName, List<byte[]>> addresses, DomainName name) {

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.https;
 
 import dev.portolan.dns.plugin.HttpLimits;
-import dev.portolan.dns.plugin.Listening;
+import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -21,8 +21,8 @@ public final class HttpsSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         HttpLimits limits =
-                Listening.DEFAULT.https().with(input, Set.of(HttpLimits.MAX_CONNECTIONS));
-        input.parts().listen(how -> how.withHttps(limits));
+                ListenerOptions.DEFAULT.https().withOverrides(input, Set.of(HttpLimits.MAX_CONNECTIONS));
+        input.context().configureListeners(listenerSettings -> listenerSettings.withHttps(limits));
         return Optional.empty();
     }
 }

@@ -1,16 +1,16 @@
 package dev.portolan.dns.plugin.kubernetes;
 
 import dev.portolan.dns.kubernetes.ClusterIndex;
-import dev.portolan.dns.kubernetes.ClusterNames;
-import dev.portolan.dns.kubernetes.NamesSettings;
-import dev.portolan.dns.kubernetes.QueryFacts;
+import dev.portolan.dns.kubernetes.ClusterZoneResponder;
+import dev.portolan.dns.kubernetes.ClusterDnsSettings;
+import dev.portolan.dns.kubernetes.KubernetesQueryMetadata;
 import dev.portolan.dns.kubernetes.ServedCluster;
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
-import dev.portolan.dns.plugin.strict.StrictNames;
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
@@ -18,7 +18,7 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 
 import java.util.List;
 import java.util.Optional;
@@ -28,18 +28,18 @@ import java.util.Optional;
  */
 final class KubernetesPlugin implements Plugin {
     private final ServedCluster cluster;
-    private final Rules rules;
-    private volatile Known known;
+    private final AnswerRules rules;
+    private volatile CachedResponder cached;
 
     /**
  * A responder and the index version that it was built for.
  */
-    private record Known(ClusterIndex index, ClusterNames names) {}
+    private record CachedResponder(ClusterIndex index, ClusterZoneResponder responder) {}
 
-    KubernetesPlugin(ServedCluster cluster, Rules rules) {
+    KubernetesPlugin(ServedCluster cluster, AnswerRules rules) {
         this.cluster = cluster;
         this.rules = rules;
-        this.known = read(cluster.feed().index());
+        this.cached = createResponder(cluster.feed().index());
     }
 
     @Override
@@ -48,72 +48,72 @@ final class KubernetesPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
         Optional<DomainName> zone = cluster.zoneOf(name);
         if (zone.isEmpty()) {
             return next.handle(request);
         }
         boolean isSynced = cluster.feed().isSynced();
-        ClusterNames names = names();
+        ClusterZoneResponder responder = responder();
         int type = request.query().type();
         if (type == RecordType.AXFR || type == RecordType.IXFR) {
-            return transfer(request, zone.get(), names);
+            return transfer(request, zone.get(), responder);
         }
         Reply reply =
-                rules == Rules.RFC
-                        ? strictly(request, zone.get(), names)
-                        : names.answer(request.query(), zone.get(), request::ask);
+                rules == AnswerRules.RFC
+                        ? answerStrictly(request, zone.get(), responder)
+                        : responder.answer(request.query(), zone.get(), request::lookup);
         if (reply.code() != ResponseCode.NXDOMAIN) {
             return reply;
         }
         if (cluster.settings().fallsThrough(name)) {
             return next.handle(request);
         }
-        return isSynced ? reply : names.notReady(request.query(), zone.get());
+        return isSynced ? reply : responder.notReady(request.query(), zone.get());
     }
 
-    private Reply strictly(Request request, DomainName zone, ClusterNames names) {
-        var asCoreDns =
-                new StrictNames.Names() {
+    private Reply answerStrictly(Request request, DomainName zone, ClusterZoneResponder responder) {
+        var coreDnsBehavior =
+                new StrictServiceResolver.CoreDnsResolver() {
                     @Override
                     public Reply answer(Query query) {
-                        return names.answer(query, zone, request::ask);
+                        return responder.answer(query, zone, request::lookup);
                     }
 
                     @Override
-                    public boolean isAboveOthers(List<String> labels) {
-                        return names.isAboveOthers(labels, zone);
+                    public boolean hasDescendants(List<String> labels) {
+                        return responder.isEmptyNonTerminal(labels, zone);
                     }
                 };
         boolean clusterSet = cluster.settings().isClusterSet(zone);
-        return new StrictNames(zone, clusterSet, asCoreDns).answer(request.query());
+        return new StrictServiceResolver(zone, clusterSet, coreDnsBehavior).answer(request.query());
     }
 
     /**
  * Answers AXFR or IXFR with the full zone if the {@code transfer} plugin has authorized the client. An IXFR over UDP gets only the SOA record (RFC 1995 §2).
  */
-    private Reply transfer(Request request, DomainName zone, ClusterNames names) {
-        boolean isUdp = request.transport() == Transport.UDP;
-        if (request.metadata().get(Metadata.TRANSFER).isEmpty()
+    private Reply transfer(Request request, DomainName zone, ClusterZoneResponder responder) {
+        boolean isUdp = request.transport() == DnsTransport.UDP;
+        if (request.metadata().get(QueryMetadata.TRANSFER_ALLOWED).isEmpty()
                 || !request.query().name().equals(zone)
-                || NamesSettings.isReverse(zone)
+                || ClusterDnsSettings.isReverse(zone)
                 || (isUdp && request.query().type() == RecordType.AXFR)) {
             return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "");
         }
         if (!cluster.feed().isSynced()) {
-            return names.notReady(request.query(), zone);
+            return responder.notReady(request.query(), zone);
         }
-        List<ResourceRecord> all = names.transfer(zone);
+        List<ResourceRecord> records = responder.transfer(zone);
         // A client-specific response is neither cached nor shuffled.
-        return Reply.answer(name(), isUdp ? List.of(all.getFirst()) : all, List.of())
+        return Reply.answer(name(), isUdp ? List.of(records.getFirst()) : records, List.of())
                 .forThisClientOnly();
     }
 
     @Override
-    public void describe(Request request) {
-        var facts = new QueryFacts(cluster, request.query().name(), request.client().getAddress());
-        request.metadata().ask(facts::value);
+    public void addMetadata(Request request) {
+        var metadata = new KubernetesQueryMetadata(cluster, request.query().name(), request.client().getAddress());
+        request.metadata().addSource(metadata::value);
     }
 
     /**
@@ -125,27 +125,27 @@ final class KubernetesPlugin implements Plugin {
     }
 
     @Override
-    public boolean answersAtOnce(Request request) {
+    public boolean answersWithoutBlocking(Request request) {
         DomainName name = request.query().name();
         return cluster.zoneOf(name).isPresent()
                 && !cluster.settings().fallsThrough(name)
-                && !cluster.feed().index().hasAliases();
+                && !cluster.feed().index().hasExternalNameServices();
     }
 
     /**
  * Returns the responder for the current index. Racing threads may each build one, which is harmless.
  */
-    private ClusterNames names() {
+    private ClusterZoneResponder responder() {
         ClusterIndex index = cluster.feed().index();
-        Known now = known;
-        if (now.index() != index) {
-            now = read(index);
-            known = now;
+        CachedResponder current = cached;
+        if (current.index() != index) {
+            current = createResponder(index);
+            cached = current;
         }
-        return now.names();
+        return current.responder();
     }
 
-    private Known read(ClusterIndex index) {
-        return new Known(index, new ClusterNames(cluster.settings(), index, cluster.own(), name()));
+    private CachedResponder createResponder(ClusterIndex index) {
+        return new CachedResponder(index, new ClusterZoneResponder(cluster.settings(), index, cluster.own(), name()));
     }
 }

@@ -1,14 +1,14 @@
 package dev.portolan.dns.plugin.kubernetes;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.kubernetes.ClusterFeed;
+import dev.portolan.dns.kubernetes.ClusterIndexUpdater;
 import dev.portolan.dns.kubernetes.KubernetesSource;
-import dev.portolan.dns.kubernetes.NamesSettings;
+import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ServedCluster;
-import dev.portolan.dns.plugin.OwnAddresses;
+import dev.portolan.dns.plugin.LocalAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.ServerParts;
+import dev.portolan.dns.plugin.ServerContext;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets up the Corefile directive {@code kubernetes [ZONES...] { … }} and its watches. {@link KubernetesOptions} parses the options.
+ * Sets up the Corefile directive {@code kubernetes [ZONES...] { … }} and its watches. {@link KubernetesOptionsParser} parses the options.
  */
 public final class KubernetesSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(KubernetesSetup.class);
@@ -32,50 +32,50 @@ public final class KubernetesSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
-        if (zones.stream().allMatch(NamesSettings::isReverse)) {
-            throw directive.problem("non-reverse zone name must be used");
+        if (zones.stream().allMatch(ClusterDnsSettings::isReverse)) {
+            throw directive.error("non-reverse zone name must be used");
         }
-        var options = new KubernetesOptions(input, zones);
+        var options = new KubernetesOptionsParser(input, zones);
         for (Directive line : directive.block()) {
-            options.read(directive, line);
+            options.parseLine(directive, line);
         }
         options.requireConsistent(directive);
 
-        var feed = new ClusterFeed(input.services().clock());
-        var own = OwnAddresses.of(input.parts().bindAddresses());
-        var cluster = new ServedCluster(options.names(), feed, own);
+        var updater = new ClusterIndexUpdater(input.services().clock());
+        var localAddresses = LocalAddresses.of(input.context().bindAddresses());
+        var cluster = new ServedCluster(options.dnsSettings(), updater, localAddresses);
         KubernetesSource source = input.services().kubernetes();
-        var observed = new ProgrammingTimes(feed, input.services());
-        Duration patience = options.startupTimeout();
-        ServerParts parts = input.parts();
-        parts.preparation(() -> follow(source, options.wanted(), observed, feed, patience));
-        parts.readyWhen(name(), feed::isSynced);
-        parts.offer(ServedCluster.class, cluster);
+        var listener = new ProgrammingLatencyRecorder(updater, input.services());
+        Duration startupTimeout = options.startupTimeout();
+        ServerContext parts = input.context();
+        parts.addStartupTask(() -> startWatching(source, options.watchRequest(), listener, updater, startupTimeout));
+        parts.readyWhen(name(), updater::isSynced);
+        parts.share(ServedCluster.class, cluster);
         return Optional.of(new KubernetesPlugin(cluster, input.rules()));
     }
 
     /**
  * Starts the watches and waits up to the startup timeout for the initial sync, so that a new Corefile starts with a complete index.
  */
-    private static AutoCloseable follow(
+    private static AutoCloseable startWatching(
             KubernetesSource source,
-            KubernetesSource.Wanted wanted,
+            KubernetesSource.WatchRequest request,
             KubernetesSource.Listener listener,
-            ClusterFeed feed,
-            Duration patience) {
-        AutoCloseable following = source.follow(wanted, listener);
+            ClusterIndexUpdater updater,
+            Duration startupTimeout) {
+        AutoCloseable watch = source.watch(request, listener);
         try {
-            if (!feed.awaitSynced(patience)) {
+            if (!updater.awaitSynced(startupTimeout)) {
                 log.warn(
                         "event=dns.kubernetes.not-synced waitedMs={} access={}",
-                        patience.toMillis(),
-                        wanted.access());
+                        startupTimeout.toMillis(),
+                        request.access());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return following;
+        return watch;
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.loadbalance;
 
 import dev.portolan.discovery.Cidr;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.RecordType;
@@ -20,19 +20,19 @@ import java.util.random.RandomGenerator;
  * The {@code loadbalance} plugin: shuffles the records of a response and puts CNAMEs first. Client-specific responses are already sorted by preference and stay unchanged.
  */
 final class LoadBalancePlugin implements Plugin {
-    private final Optional<Supplier<Weights>> weights;
-    private final List<Cidr> preferred;
+    private final Optional<Supplier<AddressWeights>> weights;
+    private final List<Cidr> preferredNetworks;
     private final RandomGenerator random;
 
     /**
  * Creates the plugin.
  * @param weights the weights for choosing the first address, or empty to shuffle uniformly
- * @param preferred the networks whose addresses come first, in this order
+ * @param preferredNetworks the networks whose addresses come first, in this order
  */
     LoadBalancePlugin(
-            Optional<Supplier<Weights>> weights, List<Cidr> preferred, RandomGenerator random) {
+            Optional<Supplier<AddressWeights>> weights, List<Cidr> preferredNetworks, RandomGenerator random) {
         this.weights = weights;
-        this.preferred = List.copyOf(preferred);
+        this.preferredNetworks = List.copyOf(preferredNetworks);
         this.random = random;
     }
 
@@ -45,27 +45,27 @@ final class LoadBalancePlugin implements Plugin {
  * Client-specific responses are never reordered, so they remain cacheable.
  */
     @Override
-    public long clientVersion() {
+    public long clientCacheVersion() {
         return 0;
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Reply reply = next.handle(request);
-        boolean isLone = reply.answers().size() < 2 && reply.additional().size() < 2;
-        return isLone
-                        || reply.clientOnly()
+        boolean nothingToReorder = reply.answers().size() < 2 && reply.additional().size() < 2;
+        return nothingToReorder
+                        || reply.isClientSpecific()
                         || reply.code() != ResponseCode.NOERROR
-                        || !concerns(request.query().type())
+                        || !appliesTo(request.query().type())
                 ? reply
                 : reply.withSections(
-                        ordered(reply.answers()), reply.authority(), ordered(reply.additional()));
+                        reorder(reply.answers()), reply.authority(), reorder(reply.additional()));
     }
 
     /**
  * Returns true if responses to this query type are reordered. Record order matters in zone transfers, and weights apply only to addresses.
  */
-    private boolean concerns(int type) {
+    private boolean appliesTo(int type) {
         return switch (type) {
             case RecordType.AXFR, RecordType.IXFR -> false;
             case RecordType.SRV -> weights.isPresent();
@@ -74,52 +74,52 @@ final class LoadBalancePlugin implements Plugin {
         };
     }
 
-    private List<ResourceRecord> ordered(List<ResourceRecord> records) {
+    private List<ResourceRecord> reorder(List<ResourceRecord> records) {
         if (records.size() < 2) {
             return records;
         }
-        List<ResourceRecord> first = new ArrayList<>(records.size());
+        List<ResourceRecord> result = new ArrayList<>(records.size());
         List<ResourceRecord> addresses = new ArrayList<>();
-        List<ResourceRecord> mail = new ArrayList<>();
-        List<ResourceRecord> rest = new ArrayList<>();
+        List<ResourceRecord> mxRecords = new ArrayList<>();
+        List<ResourceRecord> others = new ArrayList<>();
         for (ResourceRecord record : records) {
             switch (record.type()) {
-                case RecordType.CNAME -> first.add(record);
+                case RecordType.CNAME -> result.add(record);
                 case RecordType.A, RecordType.AAAA -> addresses.add(record);
-                case RecordType.MX -> mail.add(record);
-                default -> rest.add(record);
+                case RecordType.MX -> mxRecords.add(record);
+                default -> others.add(record);
             }
         }
         if (weights.isPresent()) {
-            drawFirst(addresses, weights.get().get());
+            moveWeightedChoiceToFront(addresses, weights.get().get());
         } else {
             Collections.shuffle(addresses, java.util.Random.from(random));
-            Collections.shuffle(mail, java.util.Random.from(random));
+            Collections.shuffle(mxRecords, java.util.Random.from(random));
         }
-        first.addAll(rest);
-        first.addAll(preferred.isEmpty() ? addresses : preferredFirst(addresses));
-        first.addAll(mail);
-        return first;
+        result.addAll(others);
+        result.addAll(preferredNetworks.isEmpty() ? addresses : preferredFirst(addresses));
+        result.addAll(mxRecords);
+        return result;
     }
 
-    private void drawFirst(List<ResourceRecord> addresses, Weights current) {
+    private void moveWeightedChoiceToFront(List<ResourceRecord> addresses, AddressWeights currentWeights) {
         if (!addresses.isEmpty()) {
-            int drawn = random.nextInt(current.sum(addresses));
-            Collections.swap(addresses, 0, current.choose(addresses, drawn));
+            int randomValue = random.nextInt(currentWeights.sum(addresses));
+            Collections.swap(addresses, 0, currentWeights.choose(addresses, randomValue));
         }
     }
 
     private List<ResourceRecord> preferredFirst(List<ResourceRecord> addresses) {
-        List<ResourceRecord> left = new ArrayList<>(addresses);
+        List<ResourceRecord> remaining = new ArrayList<>(addresses);
         List<ResourceRecord> ordered = new ArrayList<>(addresses.size());
-        for (Cidr network : preferred) {
+        for (Cidr network : preferredNetworks) {
             for (ResourceRecord address : addresses) {
-                if (network.contains(address.dataCopy()) && left.remove(address)) {
+                if (network.contains(address.dataCopy()) && remaining.remove(address)) {
                     ordered.add(address);
                 }
             }
         }
-        ordered.addAll(left);
+        ordered.addAll(remaining);
         return ordered;
     }
 }

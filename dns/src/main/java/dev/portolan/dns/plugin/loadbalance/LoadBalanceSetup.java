@@ -6,7 +6,7 @@ import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.plugin.WatchedFile;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * Parses the Corefile directive {@code loadbalance [round_robin | weighted FILE] { reload DURATION; prefer NETWORKS... }}.
  */
 public final class LoadBalanceSetup implements PluginSetup {
-    private static final Duration RELOAD = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofSeconds(30);
 
     @Override
     public String name() {
@@ -27,69 +27,69 @@ public final class LoadBalanceSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         boolean weighted = isWeighted(directive);
-        Duration reload = RELOAD;
+        Duration reloadInterval = DEFAULT_RELOAD_INTERVAL;
         List<Cidr> preferred = new ArrayList<>();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "reload" -> {
                     if (!weighted) {
-                        throw line.problem("reload requires the weighted policy");
+                        throw line.error("reload requires the weighted policy");
                     }
                     if (line.args().size() > 1) {
-                        throw line.problem("unexpected argument");
+                        throw line.error("unexpected argument");
                     }
-                    line.onlyWord();
-                    reload = Words.duration(line.args().getFirst());
+                    line.singleArg();
+                    reloadInterval = DirectiveArguments.duration(line.args().getFirst());
                 }
                 case "prefer" -> {
                     if (line.args().isEmpty()) {
                         throw line.wrongArguments();
                     }
-                    line.args().stream().map(Words::network).forEach(preferred::add);
+                    line.args().stream().map(DirectiveArguments::network).forEach(preferred::add);
                 }
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
         return Optional.of(
                 new LoadBalancePlugin(
-                        weighted ? Optional.of(weights(input, reload)) : Optional.empty(),
+                        weighted ? Optional.of(watchWeightFile(input, reloadInterval)) : Optional.empty(),
                         preferred,
                         input.services().random()));
     }
 
     private static boolean isWeighted(Directive directive) {
-        List<String> words = directive.words();
+        List<String> words = directive.argValues();
         String policy = words.isEmpty() ? "round_robin" : words.getFirst();
         return switch (policy) {
             case "round_robin" -> {
                 if (words.size() > 1) {
-                    throw directive.problem("unexpected argument");
+                    throw directive.error("unexpected argument");
                 }
                 yield false;
             }
             case "weighted" -> {
                 if (words.size() != 2) {
-                    throw directive.problem(
+                    throw directive.error(
                             words.size() < 2
                                     ? "missing weight file argument"
                                     : "unexpected argument");
                 }
                 yield true;
             }
-            default -> throw directive.problem("unknown policy: " + policy);
+            default -> throw directive.error("unknown policy: " + policy);
         };
     }
 
-    private static Supplier<Weights> weights(SetupInput input, Duration reload) {
+    private static Supplier<AddressWeights> watchWeightFile(SetupInput input, Duration reloadInterval) {
         var file =
                 new WatchedFile<>(
-                        input.path(input.only().words().getLast()),
-                        reload,
-                        Weights::parse,
-                        Weights.EQUAL);
-        input.parts().task(file::start);
+                        input.resolvePath(input.singleDirective().argValues().getLast()),
+                        reloadInterval,
+                        AddressWeights::parse,
+                        AddressWeights.EQUAL);
+        input.context().addTask(file::start);
         return file::value;
     }
 }

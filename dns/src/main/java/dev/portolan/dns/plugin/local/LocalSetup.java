@@ -24,14 +24,14 @@ public final class LocalSetup implements PluginSetup {
                 throw directive.wrongArguments();
             }
             for (Directive line : directive.block()) {
-                if (!line.word().equals("localhost_prefix")) {
-                    throw directive.unknown(line);
+                if (!line.keyword().equals("localhost_prefix")) {
+                    throw directive.unknownProperty(line);
                 }
                 answersPrefix =
-                        switch (line.onlyWord()) {
+                        switch (line.singleArg()) {
                             case "on" -> true;
                             case "off" -> false;
-                            default -> throw line.problem("localhost_prefix must be on or off");
+                            default -> throw line.error("localhost_prefix must be on or off");
                         };
             }
         }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.log;
 
-import dev.portolan.dns.plugin.Exchange;
+import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.ReplyKind;
 import dev.portolan.dns.wire.DomainName;
@@ -31,7 +31,7 @@ final class LogPlugin implements Plugin {
  * The logging configuration of one zone.
  * @param classes the response classes to log
  */
-    record Rule(DomainName zone, LogFormat format, Set<ReplyClass> classes) {
+    record Rule(DomainName zone, QueryLogFormat format, Set<ReplyClass> classes) {
         Rule {
             classes = Set.copyOf(classes);
         }
@@ -54,19 +54,19 @@ final class LogPlugin implements Plugin {
     }
 
     @Override
-    public void observe(Exchange exchange) {
+    public void observe(DnsExchange exchange) {
         for (Rule rule : rules) {
             if (exchange.request().query().name().isWithin(rule.zone())) {
                 if (rule.classes().contains(ReplyClass.ALL)
                         || rule.classes().contains(classOf(exchange))) {
-                    log.info("{}", rule.format().fill(exchange));
+                    log.info("{}", rule.format().format(exchange));
                 }
                 return;
             }
         }
     }
 
-    private static ReplyClass classOf(Exchange exchange) {
+    private static ReplyClass classOf(DnsExchange exchange) {
         return switch (ReplyKind.of(exchange.request().query(), exchange.reply())) {
             case POSITIVE, DELEGATION -> ReplyClass.SUCCESS;
             case NO_DATA, NAME_ERROR -> ReplyClass.DENIAL;

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.log;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.log.LogPlugin.ReplyClass;
 import dev.portolan.dns.plugin.log.LogPlugin.Rule;
 import dev.portolan.dns.wire.DomainName;
@@ -30,45 +30,45 @@ public final class LogSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         List<Rule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            List<Token> args = directive.args();
+            List<CorefileToken> args = directive.args();
             boolean hasFormat = !args.isEmpty() && args.getLast().text().contains("{");
-            LogFormat format =
-                    LogFormat.parse(hasFormat ? args.getLast().text() : LogFormat.COMMON);
-            List<Token> names = hasFormat ? args.subList(0, args.size() - 1) : args;
+            QueryLogFormat format =
+                    QueryLogFormat.parse(hasFormat ? args.getLast().text() : QueryLogFormat.COMMON);
+            List<CorefileToken> names = hasFormat ? args.subList(0, args.size() - 1) : args;
             List<DomainName> zones = input.zonesOrAll(names);
-            Set<ReplyClass> classes = classes(directive);
+            Set<ReplyClass> classes = parseClasses(directive);
             zones.forEach(zone -> rules.add(new Rule(zone, format, classes)));
         }
         return Optional.of(new LogPlugin(rules));
     }
 
-    private static Set<ReplyClass> classes(Directive directive) {
+    private static Set<ReplyClass> parseClasses(Directive directive) {
         Set<ReplyClass> classes = EnumSet.noneOf(ReplyClass.class);
         for (Directive line : directive.block()) {
-            if (!line.word().equals("class")) {
-                throw directive.unknown(line);
+            if (!line.keyword().equals("class")) {
+                throw directive.unknownProperty(line);
             }
             if (line.args().isEmpty()) {
                 throw line.wrongArguments();
             }
-            for (Token word : line.args()) {
-                classes.add(replyClass(word));
+            for (CorefileToken token : line.args()) {
+                classes.add(parseClass(token));
             }
         }
         return classes.isEmpty() ? EnumSet.of(ReplyClass.ALL) : classes;
     }
 
-    private static ReplyClass replyClass(Token word) {
-        return switch (word.text()) {
+    private static ReplyClass parseClass(CorefileToken token) {
+        return switch (token.text()) {
             case "success" -> ReplyClass.SUCCESS;
             case "denial" -> ReplyClass.DENIAL;
             case "error" -> ReplyClass.ERROR;
             case "all" -> ReplyClass.ALL;
             default ->
-                    throw Words.problem(
-                            word,
+                    throw DirectiveArguments.error(
+                            token,
                             "invalid Class: "
-                                    + word.text().toLowerCase(Locale.ROOT)
+                                    + token.text().toLowerCase(Locale.ROOT)
                                     + "; use success, denial, error or all");
         };
     }

@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.loop;
 
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -24,28 +24,28 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class LoopPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(LoopPlugin.class);
-    private static final int TOLERATED = 2;
-    private static final int ATTEMPTS = 15;
-    private static final InetSocketAddress HERE =
+    private static final int MAX_PROBES_SEEN = 2;
+    private static final int MAX_ATTEMPTS = 15;
+    private static final InetSocketAddress LOOPBACK =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private final DomainName zone;
     private final Query probe;
-    private final Duration pause;
-    private final AtomicInteger seen = new AtomicInteger();
-    private volatile boolean over;
-    private volatile Handler rest =
+    private final Duration retryInterval;
+    private final AtomicInteger probesSeen = new AtomicInteger();
+    private volatile boolean probingDone;
+    private volatile QueryHandler downstream =
             request -> Reply.failure(ResponseCode.SERVFAIL, "loop", "the plugin chain is not initialized");
 
     /**
  * Creates the plugin.
- * @param name the random name to query
- * @param pause the delay between attempts to reach an upstream
+ * @param probeName the random name to query
+ * @param retryInterval the delay between attempts to reach an upstream
  */
-    LoopPlugin(DomainName zone, DomainName name, Duration pause) {
+    LoopPlugin(DomainName zone, DomainName probeName, Duration retryInterval) {
         this.zone = zone;
-        this.probe = Query.of(name, RecordType.HINFO);
-        this.pause = pause;
+        this.probe = Query.of(probeName, RecordType.HINFO);
+        this.retryInterval = retryInterval;
     }
 
     @Override
@@ -54,26 +54,26 @@ final class LoopPlugin implements Plugin {
     }
 
     @Override
-    public void follow(Handler next) {
-        rest = next;
+    public void setNext(QueryHandler next) {
+        downstream = next;
     }
 
     /**
  * Returns true once a loop has been detected. The state is never reset.
  */
     boolean isLooping() {
-        return seen.get() > TOLERATED;
+        return probesSeen.get() > MAX_PROBES_SEEN;
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         if (request.query().type() != RecordType.HINFO
-                || over
+                || probingDone
                 || !request.query().name().equals(probe.name())) {
             return next.handle(request);
         }
-        int times = seen.incrementAndGet();
-        if (times == TOLERATED + 1) {
+        int count = probesSeen.incrementAndGet();
+        if (count == MAX_PROBES_SEEN + 1) {
             log.error(
                     "plugin/loop: Seen \"HINFO IN {}\" to {} more than twice, loop detected: the"
                             + " server block of {} is refused until its Corefile changes",
@@ -81,7 +81,7 @@ final class LoopPlugin implements Plugin {
                     request.server(),
                     zone);
         }
-        return times > TOLERATED
+        return count > MAX_PROBES_SEEN
                 ? Reply.failure(ResponseCode.REFUSED, name(), "forwarding loop detected")
                 : next.handle(request);
     }
@@ -90,20 +90,20 @@ final class LoopPlugin implements Plugin {
  * Starts probing in the background. Closing the result cancels the remaining attempts.
  */
     AutoCloseable start() {
-        Thread thread = Thread.ofVirtual().name("dns-loop").start(this::ask);
+        Thread thread = Thread.ofVirtual().name("dns-loop").start(this::sendProbes);
         return thread::interrupt;
     }
 
-    private void ask() {
-        var arrival = new Request.Arrival(HERE, HERE, Transport.UDP, "");
-        var request = new Request(probe, arrival, zone, new Metadata(), 0, Request.Whole.NOTHING);
+    private void sendProbes() {
+        var connectionInfo = new Request.ConnectionInfo(LOOPBACK, LOOPBACK, DnsTransport.UDP, "");
+        var request = new Request(probe, connectionInfo, zone, new QueryMetadata(), 0, Request.InternalResolver.REFUSE_ALL);
         try {
             int code = ResponseCode.SERVFAIL;
-            for (int i = 0; i < ATTEMPTS && code == ResponseCode.SERVFAIL && !isLooping(); i++) {
-                code = rest.handle(request).code();
-                Thread.sleep(pause);
+            for (int i = 0; i < MAX_ATTEMPTS && code == ResponseCode.SERVFAIL && !isLooping(); i++) {
+                code = downstream.handle(request).code();
+                Thread.sleep(retryInterval);
             }
-            over = true;
+            probingDone = true;
         } catch (InterruptedException e) {
             log.debug("event=dns.loop.stopped zone={}", zone);
         }

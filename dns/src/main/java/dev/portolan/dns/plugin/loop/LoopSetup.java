@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * Parses the Corefile directive {@code loop}. A server block with a forwarding loop refuses queries and reports not ready; unlike in CoreDNS, the process keeps running.
  */
 public final class LoopSetup implements PluginSetup {
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     @Override
     public String name() {
@@ -23,22 +23,22 @@ public final class LoopSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        input.bare();
+        Directive directive = input.singleDirective();
+        input.requireNoArguments();
         if (input.blockZones().isEmpty()) {
-            throw directive.problem("the server block has no zone");
+            throw directive.error("the server block has no zone");
         }
         DomainName zone = input.blockZones().getFirst();
         RandomGenerator random = input.services().random();
         var plugin =
-                new LoopPlugin(zone, DomainName.below(zone, number(random), number(random)), PAUSE);
-        input.parts().task(plugin::start);
-        input.parts().terms(terms -> terms.whileOpen(() -> !plugin.isLooping()));
-        input.parts().readyWhen(name(), () -> !plugin.isLooping());
+                new LoopPlugin(zone, DomainName.below(zone, randomLabel(random), randomLabel(random)), RETRY_INTERVAL);
+        input.context().addTask(plugin::start);
+        input.context().configureBlock(options -> options.enabledWhile(() -> !plugin.isLooping()));
+        input.context().readyWhen(name(), () -> !plugin.isLooping());
         return Optional.of(plugin);
     }
 
-    private static String number(RandomGenerator random) {
+    private static String randomLabel(RandomGenerator random) {
         return Long.toString(random.nextLong(Long.MAX_VALUE));
     }
 }

@@ -18,11 +18,11 @@ public final class MetadataSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (!directive.block().isEmpty()) {
-            throw directive.unknown(directive.block().getFirst());
+            throw directive.unknownProperty(directive.block().getFirst());
         }
-        input.parts().describe(input.zonesOrBlock(directive.args()));
+        input.context().enableMetadata(input.zonesOrBlock(directive.args()));
         return Optional.empty();
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.minimal;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ReplyKind;
@@ -22,26 +22,26 @@ public final class MinimalSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        input.bare();
-        return Optional.of(new Minimal());
+        input.requireNoArguments();
+        return Optional.of(new MinimalPlugin());
     }
 
-    private static final class Minimal implements Plugin {
+    private static final class MinimalPlugin implements Plugin {
         @Override
         public String name() {
             return "minimal";
         }
 
         @Override
-        public long version() {
+        public long cacheVersion() {
             return 0;
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
             Reply reply = next.handle(request);
-            boolean isBare = reply.authority().isEmpty() && reply.additional().isEmpty();
-            return isBare || ReplyKind.of(request.query(), reply) != ReplyKind.POSITIVE
+            boolean alreadyMinimal = reply.authority().isEmpty() && reply.additional().isEmpty();
+            return alreadyMinimal || ReplyKind.of(request.query(), reply) != ReplyKind.POSITIVE
                     ? reply
                     : reply.withSections(reply.answers(), List.of(), List.of());
         }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code multisocket [N]}, which sets the number of UDP sockets per address. The default is one per CPU.
  */
 public final class MultisocketSetup implements PluginSetup {
-    private static final int MOST = 1024;
+    private static final int MAX_SOCKETS = 1024;
 
     @Override
     public String name() {
@@ -29,24 +29,24 @@ public final class MultisocketSetup implements PluginSetup {
         int sockets =
                 directive.args().isEmpty()
                         ? Runtime.getRuntime().availableProcessors()
-                        : number(directive);
-        input.parts().listen(how -> how.withUdpSockets(sockets));
+                        : parseSocketCount(directive);
+        input.context().configureListeners(options -> options.withUdpSockets(sockets));
         return Optional.empty();
     }
 
-    private static int number(Directive directive) {
-        int number;
+    private static int parseSocketCount(Directive directive) {
+        int count;
         try {
-            number = Integer.parseInt(directive.onlyWord());
+            count = Integer.parseInt(directive.singleArg());
         } catch (NumberFormatException e) {
-            throw directive.problem("invalid num sockets: \"" + directive.onlyWord() + "\"");
+            throw directive.error("invalid num sockets: \"" + directive.singleArg() + "\"");
         }
-        if (number < 1) {
-            throw directive.problem("num sockets can not be zero or negative: " + number);
+        if (count < 1) {
+            throw directive.error("num sockets can not be zero or negative: " + count);
         }
-        if (number > MOST) {
-            throw directive.problem("num sockets exceeds maximum (" + MOST + "): " + number);
+        if (count > MAX_SOCKETS) {
+            throw directive.error("num sockets exceeds maximum (" + MAX_SOCKETS + "): " + count);
         }
-        return number;
+        return count;
     }
 }

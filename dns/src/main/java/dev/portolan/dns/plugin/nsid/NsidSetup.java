@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.nsid;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.HostName;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.LocalHostName;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.Request;
@@ -25,19 +25,19 @@ public final class NsidSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (!directive.block().isEmpty()) {
             throw directive.wrongArguments();
         }
         String data =
-                directive.args().isEmpty() ? HostName.get() : String.join(" ", directive.words());
-        return Optional.of(new Nsid(data));
+                directive.args().isEmpty() ? LocalHostName.get() : String.join(" ", directive.argValues());
+        return Optional.of(new NsidPlugin(data));
     }
 
-    private static final class Nsid implements Plugin {
+    private static final class NsidPlugin implements Plugin {
         private final EdnsOption identifier;
 
-        private Nsid(String data) {
+        private NsidPlugin(String data) {
             this.identifier =
                     new EdnsOption(EdnsOption.NSID, data.getBytes(StandardCharsets.UTF_8));
         }
@@ -48,12 +48,12 @@ public final class NsidSetup implements PluginSetup {
         }
 
         @Override
-        public long version() {
+        public long cacheVersion() {
             return 0;
         }
 
         @Override
-        public Reply serve(Request request, Handler next) {
+        public Reply serve(Request request, QueryHandler next) {
             Reply reply = next.handle(request);
             Optional<Query.Edns> edns = request.query().edns();
             return edns.isPresent() && edns.get().option(EdnsOption.NSID).isPresent()

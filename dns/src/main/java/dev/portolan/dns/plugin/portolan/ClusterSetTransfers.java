@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.portolan;
 
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
-import dev.portolan.dns.plugin.file.TransferReplies;
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
@@ -18,34 +18,34 @@ import java.util.concurrent.ConcurrentHashMap;
  * Serves AXFR and IXFR for cluster set zones. Each secondary receives the zone as clients at its location see it. Versions are built on demand and retained, so that the next transfer can be incremental. Thread-safe.
  */
 final class ClusterSetTransfers {
-    private final TransferReplies replies;
-    private final Map<View, Zone> given = new ConcurrentHashMap<>();
+    private final ZoneTransferResponder replies;
+    private final Map<View, Zone> zonesByView = new ConcurrentHashMap<>();
 
     private record View(DomainName zone, ClientLocation client) {}
 
-    ClusterSetTransfers(String source) {
-        this.replies = new TransferReplies(source);
+    ClusterSetTransfers(String pluginName) {
+        this.replies = new ZoneTransferResponder(pluginName);
     }
 
-    Reply reply(Request request, DomainName zone, ClusterSetNames names, ClientLocation client) {
-        if (PortolanSettings.isReverse(zone) || !replies.isAllowed(request, zone)) {
+    Reply reply(Request request, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
+        if (PortolanPluginSettings.isReverse(zone) || !replies.isAllowed(request, zone)) {
             return replies.refused();
         }
-        if (request.transport() == Transport.UDP) {
+        if (request.transport() == DnsTransport.UDP) {
             // Building the zone would stall other UDP queries, so answer with the SOA only.
-            return names.answer(request.query().about(zone, RecordType.SOA), zone, client);
+            return resolver.answer(request.query().withQuestion(zone, RecordType.SOA), zone, client);
         }
-        return replies.reply(
+        return replies.respond(
                 request,
-                given.compute(
-                        new View(zone, client), (view, before) -> newest(view, before, names)));
+                zonesByView.compute(
+                        new View(zone, client), (view, previous) -> refresh(view, previous, resolver)));
     }
 
-    private static Zone newest(View view, @Nullable Zone before, ClusterSetNames names) {
-        if (before != null && !before.timers().isOlderThan(names.catalog().revision().value())) {
-            return before;
+    private static Zone refresh(View view, @Nullable Zone previous, ClusterSetResolver resolver) {
+        if (previous != null && !previous.timers().isOlderThan(resolver.catalog().revision().value())) {
+            return previous;
         }
-        Zone next = new ClusterSetZone(names, view.zone(), view.client()).read();
-        return before == null ? next : next.after(before);
+        Zone next = new ClusterSetZoneBuilder(resolver, view.zone(), view.client()).build();
+        return previous == null ? next : next.withHistoryFrom(previous);
     }
 }

@@ -4,19 +4,19 @@ import dev.portolan.discovery.ClientLocation;
 import dev.portolan.discovery.ClientNetworks;
 import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogSource;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.StaleAnswer;
-import dev.portolan.dns.plugin.file.TransferReplies;
-import dev.portolan.dns.plugin.strict.StrictNames;
+import dev.portolan.dns.plugin.file.ZoneTransferResponder;
+import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.ClientSubnet;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -30,24 +30,24 @@ import java.util.random.RandomGenerator;
  */
 final class PortolanPlugin implements Plugin {
     private final String name;
-    private final PortolanSettings settings;
+    private final PortolanPluginSettings settings;
     private final CatalogSource source;
-    private final ClientLocation outside;
+    private final ClientLocation defaultLocation;
     private final ClusterSetTransfers transfers;
-    private volatile ClusterSetNames names;
+    private volatile ClusterSetResolver resolver;
 
     PortolanPlugin(
             String name,
-            PortolanSettings settings,
+            PortolanPluginSettings settings,
             CatalogSource source,
-            ClientLocation outside,
+            ClientLocation defaultLocation,
             RandomGenerator random) {
         this.name = name;
         this.settings = settings;
         this.source = source;
-        this.outside = outside;
+        this.defaultLocation = defaultLocation;
         this.transfers = new ClusterSetTransfers(name);
-        this.names = new ClusterSetNames(settings, ServiceCatalog.EMPTY, name, random);
+        this.resolver = new ClusterSetResolver(settings, ServiceCatalog.EMPTY, name, random);
     }
 
     @Override
@@ -56,132 +56,132 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
- * Returns a constant, because each cacheable response carries its own {@link Holding}.
+ * Returns a constant, because each cacheable response carries its own {@link ResponseValidity}.
  */
     @Override
-    public long clientVersion() {
+    public long clientCacheVersion() {
         return 0;
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName qname = request.query().name();
-        Optional<DomainName> zone = longest(settings.zones(), qname);
+        Optional<DomainName> zone = longestMatchingZone(settings.zones(), qname);
         if (zone.isEmpty()) {
             return next.handle(request);
         }
         Optional<ServiceCatalog> catalog = source.current();
         if (catalog.isEmpty()) {
-            return names.replies().notReady(request.query(), zone.get());
+            return resolver.replies().notReady(request.query(), zone.get());
         }
         boolean isStale = source.isStale();
-        if (isStale && isTooOld()) {
-            return names(catalog.get())
+        if (isStale && isTooStale()) {
+            return resolverFor(catalog.get())
                     .replies()
-                    .tooOld(request.query(), zone.get(), source.staleness());
+                    .tooStale(request.query(), zone.get(), source.staleness());
         }
-        if (TransferReplies.isWanted(request.query())) {
+        if (ZoneTransferResponder.isTransferQuery(request.query())) {
             ClientLocation secondary =
                     location(catalog.get().locate(request.client().getAddress().getAddress()));
-            return transfers.reply(request, zone.get(), names(catalog.get()), secondary);
+            return transfers.reply(request, zone.get(), resolverFor(catalog.get()), secondary);
         }
         Optional<EdnsOption> option =
-                settings.choice().subnets()
+                settings.answerOptions().ecsEnabled()
                         ? request.query()
                                 .edns()
                                 .flatMap(edns -> edns.option(EdnsOption.CLIENT_SUBNET))
                         : Optional.empty();
-        Optional<ClientSubnet> subnet = option.flatMap(ClientSubnet::read);
+        Optional<ClientSubnet> subnet = option.flatMap(ClientSubnet::parse);
         if (option.isPresent() && subnet.isEmpty()) {
             return Reply.failure(ResponseCode.FORMERR, name, "malformed EDNS Client Subnet option");
         }
         byte[] address =
-                subnet.filter(given -> !given.isAnybody())
+                subnet.filter(ecs -> !ecs.isOptOut())
                         .map(ClientSubnet::address)
                         .orElseGet(() -> request.client().getAddress().getAddress());
-        Optional<ClientNetworks.Found> found = catalog.get().locate(address);
-        ClientLocation client = location(found);
-        ClusterSetNames current = names(catalog.get());
+        Optional<ClientNetworks.Match> network = catalog.get().locate(address);
+        ClientLocation client = location(network);
+        ClusterSetResolver current = resolverFor(catalog.get());
         Reply answer = answer(request.query(), zone.get(), current, client);
         Reply reply =
-                subnet.map(given -> answer.with(given.answered(scope(given, found))))
+                subnet.map(ecs -> answer.with(ecs.toResponseOption(ecsScopePrefix(ecs, network))))
                         .orElse(answer);
         boolean unknown =
                 reply.code() == ResponseCode.NXDOMAIN || reply.code() == ResponseCode.NOTIMP;
-        boolean hand = unknown && settings.fallsThrough(qname);
-        if (hand) {
+        boolean fallThrough = unknown && settings.fallsThrough(qname);
+        if (fallThrough) {
             return next.handle(request);
         }
         Reply marked =
                 isStale ? StaleAnswer.marked(reply, catalog.get().revision().toString()) : reply;
-        return settings.rules() != Rules.COREDNS || current.takesTurns()
+        return settings.rules() != AnswerRules.COREDNS || current.isRandomized()
                 ? marked
                 : marked.forClients(
-                        current.holding(request.query(), zone.get(), isStale, client, this));
+                        current.validityOf(request.query(), zone.get(), isStale, client, this));
     }
 
-    private boolean isTooOld() {
-        return source.staleness().compareTo(settings.choice().stale()) > 0;
+    private boolean isTooStale() {
+        return source.staleness().compareTo(settings.answerOptions().maxStaleness()) > 0;
     }
 
     private Reply answer(
-            Query query, DomainName zone, ClusterSetNames names, ClientLocation client) {
-        if (settings.rules() == Rules.COREDNS) {
-            return names.answer(query, zone, client);
+            Query query, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
+        if (settings.rules() == AnswerRules.COREDNS) {
+            return resolver.answer(query, zone, client);
         }
-        var asCoreDns =
-                new StrictNames.Names() {
+        var coreDnsResolver =
+                new StrictServiceResolver.CoreDnsResolver() {
                     @Override
-                    public Reply answer(Query other) {
-                        return names.answer(other, zone, client);
+                    public Reply answer(Query subquery) {
+                        return resolver.answer(subquery, zone, client);
                     }
 
                     @Override
-                    public boolean isAboveOthers(List<String> labels) {
-                        return names.isAboveOthers(labels);
+                    public boolean hasDescendants(List<String> labels) {
+                        return resolver.hasDescendants(labels);
                     }
                 };
-        return new StrictNames(zone, true, asCoreDns).answer(query);
+        return new StrictServiceResolver(zone, true, coreDnsResolver).answer(query);
     }
 
     /**
  * Returns the scope prefix length (RFC 7871): that of the matching member cluster network, or the query's source prefix length if none matches.
  */
-    private static int scope(ClientSubnet subnet, Optional<ClientNetworks.Found> found) {
-        return subnet.isAnybody()
+    private static int ecsScopePrefix(ClientSubnet subnet, Optional<ClientNetworks.Match> network) {
+        return subnet.isOptOut()
                 ? 0
-                : found.map(ClientNetworks.Found::prefix).orElse(subnet.prefix());
+                : network.map(ClientNetworks.Match::prefixLength).orElse(subnet.prefixLength());
     }
 
     /**
  * Returns true if this client would get the same response now.
  */
-    boolean isStill(Holding answer, InetAddress client) {
+    boolean isStillValid(ResponseValidity validity, InetAddress client) {
         Optional<ServiceCatalog> catalog = source.current();
         return catalog.isPresent()
-                && answer.isStale() == source.isStale()
-                && !(answer.isStale() && isTooOld())
-                && names(catalog.get()).isStill(answer)
-                && location(catalog.get().locate(client.getAddress())).equals(answer.client());
+                && validity.isStale() == source.isStale()
+                && !(validity.isStale() && isTooStale())
+                && resolverFor(catalog.get()).isStillValid(validity)
+                && location(catalog.get().locate(client.getAddress())).equals(validity.client());
     }
 
-    private ClientLocation location(Optional<ClientNetworks.Found> found) {
-        return found.map(ClientNetworks.Found::location).orElse(outside);
+    private ClientLocation location(Optional<ClientNetworks.Match> network) {
+        return network.map(ClientNetworks.Match::location).orElse(defaultLocation);
     }
 
     /**
  * Returns the resolver for a catalog. Threads may race to create one for a new catalog; the last write wins.
  */
-    private ClusterSetNames names(ServiceCatalog catalog) {
-        ClusterSetNames known = names;
-        if (known.catalog() != catalog) {
-            known = known.in(catalog);
-            names = known;
+    private ClusterSetResolver resolverFor(ServiceCatalog catalog) {
+        ClusterSetResolver current = resolver;
+        if (current.catalog() != catalog) {
+            current = current.withCatalog(catalog);
+            resolver = current;
         }
-        return known;
+        return current;
     }
 
-    private static Optional<DomainName> longest(List<DomainName> zones, DomainName name) {
+    private static Optional<DomainName> longestMatchingZone(List<DomainName> zones, DomainName name) {
         DomainName best = null;
         for (DomainName zone : zones) {
             if (name.isWithin(zone) && (best == null || zone.length() > best.length())) {

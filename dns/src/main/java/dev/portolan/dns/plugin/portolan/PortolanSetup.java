@@ -1,14 +1,14 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.Preference;
+import dev.portolan.discovery.RoutingPreference;
 import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
-import dev.portolan.dns.plugin.OwnAddresses;
+import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.plugin.LocalAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.time.Duration;
@@ -19,8 +19,8 @@ import java.util.Optional;
  * Parses the Corefile directive {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse; noendpoints; policy nearest [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale DURATION; fallthrough [ZONES...] }} and its alias {@code multicluster}.
  */
 public final class PortolanSetup implements PluginSetup {
-    private static final int DEFAULT_TTL = 5;
-    private static final int MAX_TTL = 3600;
+    private static final int DEFAULT_TTL_SECONDS = 5;
+    private static final int MAX_TTL_SECONDS = 3600;
 
     private final String name;
 
@@ -39,123 +39,123 @@ public final class PortolanSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         List<DomainName> zones = input.zonesOrBlock(directive.args());
-        if (zones.stream().allMatch(PortolanSettings::isReverse)) {
-            throw directive.problem(
+        if (zones.stream().allMatch(PortolanPluginSettings::isReverse)) {
+            throw directive.error(
                     "non-reverse zone name must be used, as in: " + name + " clusterset.local");
         }
-        Schema schema = Schema.MCS;
-        int ttl = DEFAULT_TTL;
-        boolean endpoints = true;
-        int spill = ServiceCatalog.NEVER_OVERLOADED;
-        Preference.Policy policy = Preference.Nearest.FIRST;
-        int most = Integer.MAX_VALUE;
-        boolean subnets = false;
-        boolean explained = false;
-        Duration stale = PortolanSettings.Choice.FOREVER;
+        NamingSchema schema = NamingSchema.MCS;
+        int ttl = DEFAULT_TTL_SECONDS;
+        boolean servesEndpoints = true;
+        int spillPercent = ServiceCatalog.NEVER_OVERLOADED;
+        RoutingPreference.Policy policy = RoutingPreference.Nearest.FIRST;
+        int maxAnswers = Integer.MAX_VALUE;
+        boolean ecsEnabled = false;
+        boolean whyEnabled = false;
+        Duration maxStaleness = PortolanPluginSettings.AnswerOptions.FOREVER;
         Optional<List<DomainName>> fallthrough = Optional.empty();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
-                case "ttl" -> ttl = ttl(line);
-                case "schema" -> schema = schema(line);
-                case "noendpoints" -> endpoints = !isSet(line);
-                case "policy" -> policy = policy(line);
-                case "spill" -> spill = number(line, 1, 100);
-                case "max_answers" -> most = number(line, 1, 1_000);
-                case "ecs" -> subnets = isSet(line);
-                case "stale" -> stale = Words.duration(only(line));
-                case "why" -> explained = isSet(line);
+            switch (line.keyword()) {
+                case "ttl" -> ttl = parseTtl(line);
+                case "schema" -> schema = parseSchema(line);
+                case "noendpoints" -> servesEndpoints = !parseFlag(line);
+                case "policy" -> policy = parsePolicy(line);
+                case "spill" -> spillPercent = parseNumber(line, 1, 100);
+                case "max_answers" -> maxAnswers = parseNumber(line, 1, 1_000);
+                case "ecs" -> ecsEnabled = parseFlag(line);
+                case "stale" -> maxStaleness = DirectiveArguments.duration(singleArgument(line));
+                case "why" -> whyEnabled = parseFlag(line);
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
                 case "kubeconfig" ->
-                        throw line.problem(
+                        throw line.error(
                                 "kubeconfig is not supported: services come from the control cluster; remove this line");
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
         var settings =
-                new PortolanSettings(
+                new PortolanPluginSettings(
                         zones,
                         schema,
                         ttl,
-                        endpoints,
+                        servesEndpoints,
                         fallthrough,
-                        new PortolanSettings.Choice(spill, policy, most, subnets, explained, stale),
+                        new PortolanPluginSettings.AnswerOptions(spillPercent, policy, maxAnswers, ecsEnabled, whyEnabled, maxStaleness),
                         input.rules(),
-                        OwnAddresses.of(input.parts().bindAddresses()));
-        input.parts().federated();
+                        LocalAddresses.of(input.context().bindAddresses()));
+        input.context().markFederated();
         var catalog = input.services().catalog();
-        input.parts().readyWhen(name, () -> catalog.current().isPresent());
-        List<DomainName> copied =
-                zones.stream().filter(zone -> !PortolanSettings.isReverse(zone)).toList();
-        input.parts().task(() -> CatalogWatch.start(catalog, copied, input.parts().zoneChanges()));
+        input.context().readyWhen(name, () -> catalog.current().isPresent());
+        List<DomainName> transferableZones =
+                zones.stream().filter(zone -> !PortolanPluginSettings.isReverse(zone)).toList();
+        input.context().addTask(() -> CatalogRevisionPoller.start(catalog, transferableZones, input.context().zoneChanges()));
         return Optional.of(
                 new PortolanPlugin(
                         name,
                         settings,
                         catalog,
-                        input.services().outside(),
+                        input.services().externalClientLocation(),
                         input.services().random()));
     }
 
     /**
  * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room} (weighted by free capacity).
  */
-    private static Preference.Policy policy(Directive line) {
-        List<String> words = line.args().stream().map(Token::text).toList();
+    private static RoutingPreference.Policy parsePolicy(Directive line) {
+        List<String> words = line.args().stream().map(CorefileToken::text).toList();
         if (words.equals(List.of("room"))) {
-            return new Preference.Room();
+            return new RoutingPreference.ByFreeCapacity();
         }
         if (words.isEmpty() || words.size() > 2 || !words.getFirst().equals("nearest")) {
-            throw line.problem(
+            throw line.error(
                     "policy \""
                             + String.join(" ", words)
                             + "\" is not available: use nearest, nearest MILLISECONDS or room");
         }
         return words.size() == 1
-                ? Preference.Nearest.FIRST
-                : new Preference.Nearest(Words.number(line.args().getLast(), 0, 60_000));
+                ? RoutingPreference.Nearest.FIRST
+                : new RoutingPreference.Nearest(DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
     }
 
-    private static boolean isSet(Directive line) {
+    private static boolean parseFlag(Directive line) {
         if (!line.args().isEmpty()) {
             throw line.wrongArguments();
         }
         return true;
     }
 
-    private static int number(Directive line, int min, int max) {
-        return Words.number(only(line), min, max);
+    private static int parseNumber(Directive line, int min, int max) {
+        return DirectiveArguments.integer(singleArgument(line), min, max);
     }
 
-    private static Token only(Directive line) {
+    private static CorefileToken singleArgument(Directive line) {
         if (line.args().size() != 1) {
             throw line.wrongArguments();
         }
         return line.args().getFirst();
     }
 
-    private static int ttl(Directive line) {
-        String word = line.onlyWord();
+    private static int parseTtl(Directive line) {
+        String word = line.singleArg();
         try {
             int ttl = Integer.parseInt(word);
-            if (ttl >= 0 && ttl <= MAX_TTL) {
+            if (ttl >= 0 && ttl <= MAX_TTL_SECONDS) {
                 return ttl;
             }
         } catch (NumberFormatException e) {
-            throw line.problem("ttl must be a number of seconds from 0 to 3600: " + word);
+            throw line.error("ttl must be a number of seconds from 0 to 3600: " + word);
         }
-        throw line.problem("ttl must be in range [0, 3600]: " + word);
+        throw line.error("ttl must be in range [0, 3600]: " + word);
     }
 
-    private static Schema schema(Directive line) {
-        return switch (line.onlyWord()) {
-            case "mcs" -> Schema.MCS;
-            case "lighthouse" -> Schema.LIGHTHOUSE;
+    private static NamingSchema parseSchema(Directive line) {
+        return switch (line.singleArg()) {
+            case "mcs" -> NamingSchema.MCS;
+            case "lighthouse" -> NamingSchema.LIGHTHOUSE;
             default ->
-                    throw line.problem(
+                    throw line.error(
                             "schema \""
-                                    + line.onlyWord()
+                                    + line.singleArg()
                                     + "\" is not available: use mcs or lighthouse");
         };
     }

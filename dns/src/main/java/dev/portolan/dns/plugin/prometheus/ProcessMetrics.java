@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.prometheus;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 
-import dev.portolan.dns.plugin.ServerParts;
-import dev.portolan.dns.plugin.ServerParts.ServedBlock;
+import dev.portolan.dns.plugin.ServerContext;
+import dev.portolan.dns.plugin.ServerContext.ServedBlock;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -25,15 +25,15 @@ import java.util.function.Supplier;
  * The process, build and configuration metrics that CoreDNS dashboards expect.
  */
 final class ProcessMetrics {
-    private static final Path STATUS = Path.of("/proc/self/status");
-    private static final String RESIDENT = "VmRSS:";
+    private static final Path PROC_STATUS = Path.of("/proc/self/status");
+    private static final String RSS_PREFIX = "VmRSS:";
 
     private ProcessMetrics() {}
 
     /**
  * Registers the standard {@code process_*} metrics.
  */
-    static void describe(MeterRegistry registry) {
+    static void registerProcessMetrics(MeterRegistry registry) {
         var system =
                 ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class);
         gauge(
@@ -58,7 +58,7 @@ final class ProcessMetrics {
                     "Maximum number of open file descriptors.",
                     unix::getMaxFileDescriptorCount);
         }
-        FunctionCounter.builder("process_cpu_seconds", system, of -> of.getProcessCpuTime() / 1e9)
+        FunctionCounter.builder("process_cpu_seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
                 .description("Total user and system CPU time spent in seconds.")
                 .register(registry);
         gauge(
@@ -89,21 +89,21 @@ final class ProcessMetrics {
     /**
  * Renders the hash of the active Corefile, or nothing if the {@code reload} plugin is not enabled.
  */
-    static String versionInfo(ServerParts parts) {
-        return parts.reload().isEmpty()
+    static String versionInfo(ServerContext parts) {
+        return parts.reloadSchedule().isEmpty()
                 ? ""
                 : """
                 # HELP coredns_reload_version_info Hash of the active Corefile.
                 # TYPE coredns_reload_version_info gauge
                 coredns_reload_version_info{hash="sha512",value="%s"} 1
                 """
-                        .formatted(parts.version());
+                        .formatted(parts.corefileDigest());
     }
 
     /**
  * Registers {@code coredns_plugin_enabled} for each plugin of each server block. Closing the result removes the gauges.
  */
-    static AutoCloseable showPlugins(List<ServedBlock> blocks, MeterRegistry registry) {
+    static AutoCloseable registerPluginGauges(List<ServedBlock> blocks, MeterRegistry registry) {
         List<Meter> meters = new ArrayList<>();
         for (ServedBlock block : blocks) {
             for (String plugin : block.plugins()) {
@@ -111,7 +111,7 @@ final class ProcessMetrics {
                         Gauge.builder("coredns_plugin_enabled", () -> 1)
                                 .description("Plugins enabled in each server block.")
                                 .tags("server", block.server(), "zone", block.zone().lowerCase())
-                                .tags("view", block.view(), "name", plugin)
+                                .tags("view", block.viewFilter(), "name", plugin)
                                 .register(registry));
             }
         }
@@ -121,18 +121,18 @@ final class ProcessMetrics {
     /**
  * Registers JVM memory, thread and garbage collection metrics. Closing the result stops the garbage collection listener.
  */
-    static AutoCloseable showRuntime(MeterRegistry registry) {
+    static AutoCloseable registerJvmMetrics(MeterRegistry registry) {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
-        var collections = new JvmGcMetrics();
-        collections.bindTo(registry);
-        return collections;
+        var gcMetrics = new JvmGcMetrics();
+        gcMetrics.bindTo(registry);
+        return gcMetrics;
     }
 
     private static double residentBytes() {
         try {
-            return Files.readAllLines(STATUS).stream()
-                    .filter(line -> line.startsWith(RESIDENT))
+            return Files.readAllLines(PROC_STATUS).stream()
+                    .filter(line -> line.startsWith(RSS_PREFIX))
                     .mapToDouble(line -> 1024.0 * Long.parseLong(line.replaceAll("[^0-9]", "")))
                     .findFirst()
                     .orElse(Double.NaN);

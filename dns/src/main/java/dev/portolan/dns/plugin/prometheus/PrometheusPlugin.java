@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.prometheus;
 
-import dev.portolan.dns.plugin.Exchange;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.DnsExchange;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.RequestTimer;
@@ -28,7 +28,7 @@ final class PrometheusPlugin implements Plugin {
     /**
  * The query types with their own label value. All others are counted as {@code other}.
  */
-    private static final Set<String> TYPES =
+    private static final Set<String> LABELED_TYPES =
             Set.of(
                     "A", "AAAA", "ANY", "CNAME", "DNSKEY", "DS", "HTTPS", "MX", "NAPTR", "NS",
                     "NSEC", "NSEC3", "PTR", "RRSIG", "SOA", "SRV", "SVCB", "TXT");
@@ -40,18 +40,18 @@ final class PrometheusPlugin implements Plugin {
         100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3
     };
 
-    private record Asked(
+    private record RequestLabels(
             String server, DomainName zone, String protocol, String family, String type) {}
 
-    private record Answered(String server, DomainName zone, int code, String plugin) {}
+    private record ResponseLabels(String server, DomainName zone, int code, String plugin) {}
 
-    private record Carried(String server, DomainName zone, String protocol) {}
+    private record SizeLabels(String server, DomainName zone, String protocol) {}
 
-    private record Served(String server, DomainName zone) {}
+    private record ZoneLabels(String server, DomainName zone) {}
 
-    private record Sizes(DistributionSummary requests, DistributionSummary replies) {}
+    private record SizeSummaries(DistributionSummary requests, DistributionSummary replies) {}
 
-    private record Times(Timer duration, Counter dnssec) {}
+    private record ZoneMeters(Timer duration, Counter dnssecRequests) {}
 
     /**
  * The placeholder zone of queries that matched no server block.
@@ -61,10 +61,10 @@ final class PrometheusPlugin implements Plugin {
     private final MeterRegistry registry;
     private final String view;
     private final Counter panics;
-    private final Map<Asked, Counter> requests = new ConcurrentHashMap<>();
-    private final Map<Answered, Counter> replies = new ConcurrentHashMap<>();
-    private final Map<Carried, Sizes> sizes = new ConcurrentHashMap<>();
-    private final Map<Served, Times> times = new ConcurrentHashMap<>();
+    private final Map<RequestLabels, Counter> requests = new ConcurrentHashMap<>();
+    private final Map<ResponseLabels, Counter> replies = new ConcurrentHashMap<>();
+    private final Map<SizeLabels, SizeSummaries> sizes = new ConcurrentHashMap<>();
+    private final Map<ZoneLabels, ZoneMeters> zoneMeters = new ConcurrentHashMap<>();
 
     /**
  * Creates the plugin.
@@ -85,7 +85,7 @@ final class PrometheusPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         try {
             return next.handle(request);
         } catch (RuntimeException e) {
@@ -95,7 +95,7 @@ final class PrometheusPlugin implements Plugin {
     }
 
     @Override
-    public long version() {
+    public long cacheVersion() {
         return 0;
     }
 
@@ -105,16 +105,16 @@ final class PrometheusPlugin implements Plugin {
     }
 
     @Override
-    public void observe(Exchange exchange) {
-        count(exchange, exchange.request().zone());
+    public void observe(DnsExchange exchange) {
+        recordMetrics(exchange, exchange.request().zone());
     }
 
     @Override
-    public void observeDropped(Exchange exchange) {
-        count(exchange, DROPPED);
+    public void observeDropped(DnsExchange exchange) {
+        recordMetrics(exchange, DROPPED);
     }
 
-    private void count(Exchange exchange, DomainName zone) {
+    private void recordMetrics(DnsExchange exchange, DomainName zone) {
         var request = exchange.request();
         String server = request.server();
         String protocol = request.transport().label();
@@ -122,65 +122,65 @@ final class PrometheusPlugin implements Plugin {
         String family = request.client().getAddress().getAddress().length == 4 ? "1" : "2";
 
         requests.computeIfAbsent(
-                        new Asked(
+                        new RequestLabels(
                                 server,
                                 zone,
                                 protocol,
                                 family,
-                                TYPES.contains(type) ? type : "other"),
+                                LABELED_TYPES.contains(type) ? type : "other"),
                         this::requestCounter)
                 .increment();
         replies.computeIfAbsent(
-                        new Answered(
+                        new ResponseLabels(
                                 server, zone, exchange.reply().code(), exchange.reply().source()),
                         this::replyCounter)
                 .increment();
-        Sizes size =
-                sizes.computeIfAbsent(new Carried(server, zone, protocol), this::sizeSummaries);
+        SizeSummaries size =
+                sizes.computeIfAbsent(new SizeLabels(server, zone, protocol), this::sizeSummaries);
         size.requests().record(exchange.requestBytes());
         size.replies().record(exchange.replyBytes());
-        Times time = times.computeIfAbsent(new Served(server, zone), this::timers);
-        time.duration().record(exchange.nanos(), TimeUnit.NANOSECONDS);
+        ZoneMeters meters = zoneMeters.computeIfAbsent(new ZoneLabels(server, zone), this::registerZoneMeters);
+        meters.duration().record(exchange.durationNanos(), TimeUnit.NANOSECONDS);
         if (request.query().dnssecOk()) {
-            time.dnssec().increment();
+            meters.dnssecRequests().increment();
         }
     }
 
-    private Counter requestCounter(Asked asked) {
+    private Counter requestCounter(RequestLabels labels) {
         return Counter.builder("coredns_dns_requests")
                 .description("Queries by zone, protocol, address family and type.")
-                .tags(tags(asked.server(), asked.zone()))
-                .tags("proto", asked.protocol(), "family", asked.family(), "type", asked.type())
+                .tags(tags(labels.server(), labels.zone()))
+                .tags("proto", labels.protocol(), "family", labels.family(), "type", labels.type())
                 .register(registry);
     }
 
-    private Counter replyCounter(Answered answered) {
+    private Counter replyCounter(ResponseLabels labels) {
         return Counter.builder("coredns_dns_responses")
                 .description("Responses by zone, rcode and originating plugin.")
-                .tags(tags(answered.server(), answered.zone()))
-                .tags("rcode", ResponseCode.name(answered.code()), "plugin", answered.plugin())
+                .tags(tags(labels.server(), labels.zone()))
+                .tags("rcode", ResponseCode.name(labels.code()), "plugin", labels.plugin())
                 .register(registry);
     }
 
-    private Sizes sizeSummaries(Carried carried) {
-        return new Sizes(
-                summary("coredns_dns_request_size", "Size of queries in bytes.", carried),
-                summary("coredns_dns_response_size", "Size of responses in bytes.", carried));
+    private SizeSummaries sizeSummaries(SizeLabels labels) {
+        return new SizeSummaries(
+                summary("coredns_dns_request_size", "Size of queries in bytes.", labels),
+                summary("coredns_dns_response_size", "Size of responses in bytes.", labels));
     }
 
-    private DistributionSummary summary(String name, String description, Carried carried) {
+    private DistributionSummary summary(String name, String description, SizeLabels labels) {
         return DistributionSummary.builder(name)
                 .description(description)
                 .baseUnit("bytes")
-                .tags(tags(carried.server(), carried.zone()))
-                .tags("proto", carried.protocol())
+                .tags(tags(labels.server(), labels.zone()))
+                .tags("proto", labels.protocol())
                 .serviceLevelObjectives(SIZE_BUCKETS)
                 .register(registry);
     }
 
-    private Times timers(Served served) {
-        Tags tags = tags(served.server(), served.zone());
-        return new Times(
+    private ZoneMeters registerZoneMeters(ZoneLabels labels) {
+        Tags tags = tags(labels.server(), labels.zone());
+        return new ZoneMeters(
                 RequestTimer.builder("coredns_dns_request_duration")
                         .description("Time taken to answer a query.")
                         .tags(tags)

@@ -3,11 +3,11 @@ package dev.portolan.dns.plugin.prometheus;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.ServerParts;
-import dev.portolan.dns.plugin.ServerParts.Page;
-import dev.portolan.dns.plugin.ServerParts.PageContent;
+import dev.portolan.dns.plugin.ServerContext;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
+import dev.portolan.dns.plugin.ServerContext.HttpContent;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public final class PrometheusSetup implements PluginSetup {
     private static final int DEFAULT_PORT = 9153;
-    private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     @Override
     public String name() {
@@ -28,17 +28,17 @@ public final class PrometheusSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        ServerParts parts = input.parts();
+        Directive directive = input.singleDirective();
+        ServerContext context = input.context();
         PrometheusMeterRegistry registry = input.services().registry();
         for (Directive line : directive.block()) {
-            if (!line.word().equals("runtime_metrics")) {
-                throw line.problem(line.word() + " is not available in Portolan: remove this option");
+            if (!line.keyword().equals("runtime_metrics")) {
+                throw line.error(line.keyword() + " is not available in Portolan: remove this option");
             }
             if (!line.args().isEmpty()) {
                 throw line.wrongArguments();
             }
-            parts.task(() -> ProcessMetrics.showRuntime(registry));
+            context.addTask(() -> ProcessMetrics.registerJvmMetrics(registry));
         }
         if (directive.args().size() > 1) {
             throw directive.wrongArguments();
@@ -46,29 +46,29 @@ public final class PrometheusSetup implements PluginSetup {
         InetSocketAddress address =
                 directive.args().isEmpty()
                         ? new InetSocketAddress("localhost", DEFAULT_PORT)
-                        : Words.listen(directive.args().getFirst());
-        var page =
-                new Page(
+                        : DirectiveArguments.listenAddress(directive.args().getFirst());
+        var endpoint =
+                new HttpEndpoint(
                         "prometheus",
                         address,
                         "/metrics",
                         () ->
-                                new PageContent(
+                                new HttpContent(
                                         200,
-                                        TEXT,
-                                        FormerNames.addTo(registry.scrape())
+                                        CONTENT_TYPE,
+                                        LegacyForwardMetrics.appendTo(registry.scrape())
                                                 + ProcessMetrics.buildInfo()
-                                                + ProcessMetrics.versionInfo(parts)));
-        if (parts.page(page)) {
-            parts.task(() -> {
-                ProcessMetrics.describe(registry);
-                return ProcessMetrics.showPlugins(
-                        parts.served().stream()
+                                                + ProcessMetrics.versionInfo(context)));
+        if (context.addHttpEndpoint(endpoint)) {
+            context.addTask(() -> {
+                ProcessMetrics.registerProcessMetrics(registry);
+                return ProcessMetrics.registerPluginGauges(
+                        context.servedBlocks().stream()
                                 .filter(block -> block.plugins().contains(name()))
                                 .toList(),
                         registry);
             });
         }
-        return Optional.of(new PrometheusPlugin(registry, parts.viewName()));
+        return Optional.of(new PrometheusPlugin(registry, context.viewName()));
     }
 }

@@ -3,11 +3,11 @@ package dev.portolan.dns.plugin.ready;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.ServerParts;
-import dev.portolan.dns.plugin.ServerParts.Page;
-import dev.portolan.dns.plugin.ServerParts.PageContent;
+import dev.portolan.dns.plugin.ServerContext;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
+import dev.portolan.dns.plugin.ServerContext.HttpContent;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -27,46 +27,46 @@ public final class ReadySetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (directive.args().size() > 1) {
             throw directive.wrongArguments();
         }
         boolean continuously = false;
         for (Directive line : directive.block()) {
-            if (!line.word().equals("monitor")) {
-                throw directive.unknown(line);
+            if (!line.keyword().equals("monitor")) {
+                throw directive.unknownProperty(line);
             }
             continuously =
-                    switch (line.onlyWord()) {
+                    switch (line.singleArg()) {
                         case "continuously" -> true;
                         case "until-ready" -> false;
                         default ->
-                                throw line.problem("monitor must be until-ready or continuously");
+                                throw line.error("monitor must be until-ready or continuously");
                     };
         }
         InetSocketAddress address =
                 directive.args().isEmpty()
                         ? new InetSocketAddress(DEFAULT_PORT)
-                        : Words.listen(directive.args().getFirst());
-        ServerParts parts = input.parts();
-        boolean everyTime = continuously;
-        AtomicBoolean once = new AtomicBoolean();
-        parts.page(new Page("ready", address, "/ready", () -> content(parts, everyTime, once)));
+                        : DirectiveArguments.listenAddress(directive.args().getFirst());
+        ServerContext context = input.context();
+        boolean alwaysCheck = continuously;
+        AtomicBoolean wasReady = new AtomicBoolean();
+        context.addHttpEndpoint(new HttpEndpoint("ready", address, "/ready", () -> checkReadiness(context, alwaysCheck, wasReady)));
         return Optional.empty();
     }
 
-    private static PageContent content(ServerParts parts, boolean everyTime, AtomicBoolean once) {
-        if (parts.isStopping()) {
-            return PageContent.text(503, "stopping");
+    private static HttpContent checkReadiness(ServerContext context, boolean alwaysCheck, AtomicBoolean wasReady) {
+        if (context.isStopping()) {
+            return HttpContent.text(503, "stopping");
         }
-        if (!everyTime && once.get()) {
-            return PageContent.text(200, "OK");
+        if (!alwaysCheck && wasReady.get()) {
+            return HttpContent.text(200, "OK");
         }
-        List<String> unready = parts.unready();
+        List<String> unready = context.unreadyPlugins();
         if (unready.isEmpty()) {
-            once.set(true);
-            return PageContent.text(200, "OK");
+            wasReady.set(true);
+            return HttpContent.text(200, "OK");
         }
-        return PageContent.text(503, String.join(",", unready));
+        return HttpContent.text(503, String.join(",", unready));
     }
 }

@@ -3,9 +3,9 @@ package dev.portolan.dns.plugin.reload;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.ServerParts.Reload;
+import dev.portolan.dns.plugin.ServerContext.ReloadSchedule;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -14,10 +14,10 @@ import java.util.Optional;
  * Parses the Corefile directive {@code reload [INTERVAL] [JITTER]}, which makes the server poll the Corefile for changes.
  */
 public final class ReloadSetup implements PluginSetup {
-    private static final Duration INTERVAL = Duration.ofSeconds(30);
-    private static final Duration JITTER = Duration.ofSeconds(15);
-    private static final Duration LEAST_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration LEAST_JITTER = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_JITTER = Duration.ofSeconds(15);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MIN_JITTER = Duration.ofSeconds(1);
 
     @Override
     public String name() {
@@ -26,22 +26,22 @@ public final class ReloadSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
+        Directive directive = input.singleDirective();
         if (directive.args().size() > 2 || !directive.block().isEmpty()) {
             throw directive.wrongArguments();
         }
         Duration interval =
-                directive.args().isEmpty() ? INTERVAL : Words.duration(directive.args().getFirst());
+                directive.args().isEmpty() ? DEFAULT_INTERVAL : DirectiveArguments.duration(directive.args().getFirst());
         Duration jitter =
-                directive.args().size() < 2 ? JITTER : Words.duration(directive.args().get(1));
-        interval = longer(interval, LEAST_INTERVAL);
-        jitter = longer(jitter, LEAST_JITTER);
-        Duration half = interval.dividedBy(2);
-        input.parts().reload(new Reload(interval, jitter.compareTo(half) > 0 ? half : jitter));
+                directive.args().size() < 2 ? DEFAULT_JITTER : DirectiveArguments.duration(directive.args().get(1));
+        interval = max(interval, MIN_INTERVAL);
+        jitter = max(jitter, MIN_JITTER);
+        Duration maxJitter = interval.dividedBy(2);
+        input.context().setReloadSchedule(new ReloadSchedule(interval, jitter.compareTo(maxJitter) > 0 ? maxJitter : jitter));
         return Optional.empty();
     }
 
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? other : one;
+    private static Duration max(Duration a, Duration b) {
+        return a.compareTo(b) < 0 ? b : a;
     }
 }

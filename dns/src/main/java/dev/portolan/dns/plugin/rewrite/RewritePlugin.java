@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -17,9 +17,9 @@ import java.util.Optional;
 final class RewritePlugin implements Plugin {
     private static final String NAME = "rewrite";
 
-    private final List<Rule> rules;
+    private final List<RewriteRule> rules;
 
-    RewritePlugin(List<Rule> rules) {
+    RewritePlugin(List<RewriteRule> rules) {
         this.rules = List.copyOf(rules);
     }
 
@@ -29,33 +29,33 @@ final class RewritePlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        var draft = new Draft(request);
-        List<ReplyChange> changes = new ArrayList<>();
+    public Reply serve(Request request, QueryHandler next) {
+        var state = new RewriteState(request);
+        List<ResponseRewrite> responseRewrites = new ArrayList<>();
         try {
-            for (Rule rule : rules) {
-                Optional<ReplyChange> change = rule.step().apply(draft);
-                if (change.isPresent()) {
-                    changes.add(change.get());
-                    if (!rule.goesOn()) {
+            for (RewriteRule rule : rules) {
+                Optional<ResponseRewrite> responseRewrite = rule.operation().apply(state);
+                if (responseRewrite.isPresent()) {
+                    responseRewrites.add(responseRewrite.get());
+                    if (!rule.continues()) {
                         break;
                     }
                 }
             }
         } catch (IllegalArgumentException e) {
-            return invalid(e);
+            return invalidNameFailure(e);
         }
-        if (changes.isEmpty()) {
+        if (responseRewrites.isEmpty()) {
             return next.handle(request);
         }
-        Reply reply = next.handle(request.withQuery(draft.query()));
-        if (reply.delivery() == Reply.Delivery.NOBODY) {
+        Reply reply = next.handle(request.withQuery(state.query()));
+        if (reply.audience() == Reply.Audience.NONE) {
             return reply;
         }
         try {
-            return inCaseOf(request.query().name(), ReplyChange.lastFirst(changes).apply(reply));
+            return restoreQueryCase(request.query().name(), ResponseRewrite.inReverseOrder(responseRewrites).apply(reply));
         } catch (IllegalArgumentException e) {
-            return invalid(e);
+            return invalidNameFailure(e);
         }
     }
 
@@ -64,19 +64,19 @@ final class RewritePlugin implements Plugin {
  */
     @Override
     public boolean mayBlock() {
-        return rules.stream().anyMatch(rule -> rule.step() instanceof AliasStep);
+        return rules.stream().anyMatch(rule -> rule.operation() instanceof CnameRewrite);
     }
 
     /**
  * Restores the letter case of the query name in owner names, for clients that randomize it (DNS 0x20).
  */
-    private static Reply inCaseOf(DomainName asked, Reply reply) {
-        return reply.withEach(
-                record -> record.owner().equals(asked) ? record.withOwner(asked) : record);
+    private static Reply restoreQueryCase(DomainName queryName, Reply reply) {
+        return reply.mapRecords(
+                record -> record.owner().equals(queryName) ? record.withOwner(queryName) : record);
     }
 
-    private static Reply invalid(IllegalArgumentException problem) {
+    private static Reply invalidNameFailure(IllegalArgumentException cause) {
         return Reply.failure(
-                ResponseCode.SERVFAIL, NAME, "invalid name after rewrite: " + problem.getMessage());
+                ResponseCode.SERVFAIL, NAME, "invalid name after rewrite: " + cause.getMessage());
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.rewrite;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -21,9 +21,9 @@ public final class RewriteSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<Rule> rules = new ArrayList<>();
+        List<RewriteRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            rules.add(new RuleReader(directive, words(directive)).read());
+            rules.add(new RewriteRuleParser(directive, ruleTokens(directive)).parse());
         }
         return Optional.of(new RewritePlugin(rules));
     }
@@ -31,16 +31,16 @@ public final class RewriteSetup implements PluginSetup {
     /**
  * Flattens a rule into tokens. A rule in braces may span several lines, and the line breaks have no meaning.
  */
-    private static List<Token> words(Directive directive) {
-        List<Token> words = new ArrayList<>(directive.args());
+    private static List<CorefileToken> ruleTokens(Directive directive) {
+        List<CorefileToken> tokens = new ArrayList<>(directive.args());
         for (Directive line : directive.block()) {
             if (directive.args().size() > 1 || !line.block().isEmpty()) {
-                throw line.problem(
+                throw line.error(
                         "write the rule either on the rewrite line or in braces, not both");
             }
-            words.add(line.name());
-            words.addAll(line.args());
+            tokens.add(line.name());
+            tokens.addAll(line.args());
         }
-        return words;
+        return tokens;
     }
 }

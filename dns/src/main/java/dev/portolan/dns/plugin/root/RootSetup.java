@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,17 +28,17 @@ public final class RootSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
-            String word = directive.onlyWord();
+            String path = directive.singleArg();
             try {
-                Path folder = Path.of(word);
-                if (!Files.isDirectory(folder)) {
-                    log.warn("event=dns.root.missing folder={}", folder);
+                Path directory = Path.of(path);
+                if (!Files.isDirectory(directory)) {
+                    log.warn("event=dns.root.missing folder={}", directory);
                 }
-                input.parts().root(folder);
+                input.context().setRoot(directory);
             } catch (InvalidPathException e) {
-                throw Words.problem(
+                throw DirectiveArguments.error(
                         directive.args().getFirst(),
-                        "\"" + word + "\" is not a valid directory path");
+                        "\"" + path + "\" is not a valid directory path");
             }
         }
         return Optional.empty();

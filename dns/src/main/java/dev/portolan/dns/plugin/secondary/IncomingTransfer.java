@@ -72,17 +72,17 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
     }
 
     /** Returns the zone of a finished AXFR. */
-    Zone whole(DomainName origin) throws ZoneException {
+    Zone toZone(DomainName origin) throws ZoneException {
         return Zone.of(origin, sections.isEmpty() ? List.of() : sections.getFirst());
     }
 
     /** Returns the zone after a finished IXFR, which may have brought nothing or the whole zone. */
-    Zone appliedTo(Zone before) throws ZoneException {
+    Zone applyTo(Zone previous) throws ZoneException {
         if (sections.isEmpty()) {
-            return before;
+            return previous;
         }
         if (!incremental) {
-            return whole(before.origin()).after(before);
+            return toZone(previous.origin()).withHistoryFrom(previous);
         }
         List<ZoneChange> changes = new ArrayList<>();
         for (int i = 0; i + 1 < sections.size(); i += 2) {
@@ -95,6 +95,6 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
                             removed.subList(1, removed.size()),
                             added.subList(1, added.size())));
         }
-        return before.with(changes);
+        return previous.with(changes);
     }
 }

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.secondary;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.net.HostPort;
@@ -33,59 +33,59 @@ public final class SecondarySetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<SecondaryPlugin.Served> served = new ArrayList<>();
+        List<SecondaryPlugin.ZoneGroup> groups = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            served.add(serve(input, directive));
+            groups.add(parseGroup(input, directive));
         }
-        return Optional.of(new SecondaryPlugin(served));
+        return Optional.of(new SecondaryPlugin(groups));
     }
 
-    private SecondaryPlugin.Served serve(SetupInput input, Directive directive) {
+    private SecondaryPlugin.ZoneGroup parseGroup(SetupInput input, Directive directive) {
         List<InetSocketAddress> servers = new ArrayList<>();
         Optional<TSIG> key = Optional.empty();
-        Optional<List<DomainName>> catalog = Optional.empty();
+        Optional<List<DomainName>> catalogDomains = Optional.empty();
         List<DomainName> fallthrough = List.of();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
-                case "transfer" -> servers.addAll(servers(line));
-                case "key" -> key = Optional.of(TsigKeys.named(input, line));
-                case "catalog" -> catalog = Optional.of(members(input, line, catalog));
+            switch (line.keyword()) {
+                case "transfer" -> servers.addAll(parsePrimaries(line));
+                case "key" -> key = Optional.of(TsigKeys.parseKeyOption(input, line));
+                case "catalog" -> catalogDomains = Optional.of(parseCatalogDomains(input, line, catalogDomains));
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
         if (servers.isEmpty()) {
-            throw directive.problem("transfer from is required");
+            throw directive.error("transfer from is required");
         }
-        Optional<TSIG> signedWith = key;
-        List<Primary> primaries =
+        Optional<TSIG> signingKey = key;
+        List<PrimaryServer> primaries =
                 servers.stream()
-                        .<Primary>map(server -> new Primary.Server(server, signedWith))
+                        .<PrimaryServer>map(server -> new PrimaryServer.Remote(server, signingKey))
                         .toList();
-        var copies =
-                new ZoneCopies(
-                        new ZoneCopies.Settings(
-                                input.zonesOrBlock(directive.args()), primaries, catalog),
+        var zones =
+                new SecondaryZoneSet(
+                        new SecondaryZoneSet.Settings(
+                                input.zonesOrBlock(directive.args()), primaries, catalogDomains),
                         input.services(),
-                        input.parts().zoneChanges());
-        input.parts().task(copies::start);
-        return new SecondaryPlugin.Served(
-                copies, new ZoneReplies(name(), fallthrough, input.rules()));
+                        input.context().zoneChanges());
+        input.context().addTask(zones::start);
+        return new SecondaryPlugin.ZoneGroup(
+                zones, new ZoneResponder(name(), fallthrough, input.rules()));
     }
 
-    private static List<InetSocketAddress> servers(Directive line) {
+    private static List<InetSocketAddress> parsePrimaries(Directive line) {
         if (line.args().size() < 2 || !line.args().getFirst().text().equals("from")) {
-            throw line.problem("expected: transfer from ADDRESS...");
+            throw line.error("expected: transfer from ADDRESS...");
         }
         List<InetSocketAddress> servers = new ArrayList<>();
-        for (Token word : line.args().subList(1, line.args().size())) {
+        for (CorefileToken token : line.args().subList(1, line.args().size())) {
             try {
-                HostPort address = UpstreamAddresses.parse(word.text(), DNS_PORT);
+                HostPort address = UpstreamAddresses.parse(token.text(), DNS_PORT);
                 servers.add(
                         new InetSocketAddress(
                                 InetAddress.ofLiteral(address.host()), address.port()));
             } catch (IllegalArgumentException e) {
-                throw Words.problem(word, String.valueOf(e.getMessage()));
+                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
             }
         }
         return servers;
@@ -94,12 +94,12 @@ public final class SecondarySetup implements PluginSetup {
     /**
  * Adds the domains of a {@code catalog} line to those of earlier lines. A line without domains allows all member zones.
  */
-    private static List<DomainName> members(
-            SetupInput input, Directive line, Optional<List<DomainName>> before) {
+    private static List<DomainName> parseCatalogDomains(
+            SetupInput input, Directive line, Optional<List<DomainName>> previous) {
         if (line.args().isEmpty()) {
             return List.of(DomainName.ROOT);
         }
-        List<DomainName> domains = new ArrayList<>(before.orElse(List.of()));
+        List<DomainName> domains = new ArrayList<>(previous.orElse(List.of()));
         domains.addAll(input.zonesOrBlock(line.args()));
         return List.copyOf(domains);
     }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.sign;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.dnssec.SigningKey;
 import dev.portolan.dns.wire.DomainName;
 
@@ -21,7 +21,7 @@ import java.util.Optional;
  * Parses the Corefile directive {@code sign DBFILE [ZONES...] { key file|directory KEY...; directory DIR }} and registers a signing task for each zone.
  */
 public final class SignSetup implements PluginSetup {
-    private static final String DIRECTORY = "/var/lib/coredns";
+    private static final String DEFAULT_DIRECTORY = "/var/lib/coredns";
 
     @Override
     public String name() {
@@ -31,41 +31,41 @@ public final class SignSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         for (Directive directive : input.directives()) {
-            for (SignedFile file : files(directive, input)) {
-                input.parts().task(file::start);
+            for (SignedZoneFile file : parseZoneFiles(directive, input)) {
+                input.context().addTask(file::start);
             }
         }
         return Optional.empty();
     }
 
-    private static List<SignedFile> files(Directive directive, SetupInput input) {
-        List<Token> args = directive.args();
+    private static List<SignedZoneFile> parseZoneFiles(Directive directive, SetupInput input) {
+        List<CorefileToken> args = directive.args();
         if (args.isEmpty()) {
             throw directive.wrongArguments();
         }
         List<DomainName> zones = input.zonesOrBlock(args.subList(1, args.size()));
-        Path directory = input.path(DIRECTORY);
-        List<Directive> keys = new ArrayList<>();
+        Path directory = input.resolvePath(DEFAULT_DIRECTORY);
+        List<Directive> keyLines = new ArrayList<>();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
-                case "key" -> keys.add(line);
-                case "directory" -> directory = input.path(line.onlyWord());
-                default -> throw directive.unknown(line);
+            switch (line.keyword()) {
+                case "key" -> keyLines.add(line);
+                case "directory" -> directory = input.resolvePath(line.singleArg());
+                default -> throw directive.unknownProperty(line);
             }
         }
-        List<SignedFile> files = new ArrayList<>();
+        List<SignedZoneFile> files = new ArrayList<>();
         for (DomainName zone : zones) {
-            List<SigningKey> own =
-                    keys.stream().flatMap(line -> keys(line, zone, input).stream()).toList();
-            if (own.isEmpty()) {
-                throw directive.problem("no keys to sign " + zone + " with");
+            List<SigningKey> zoneKeys =
+                    keyLines.stream().flatMap(line -> readKeys(line, zone, input).stream()).toList();
+            if (zoneKeys.isEmpty()) {
+                throw directive.error("no keys to sign " + zone + " with");
             }
             files.add(
-                    new SignedFile(
+                    new SignedZoneFile(
                             zone,
-                            input.path(args.getFirst().text()),
+                            input.resolvePath(args.getFirst().text()),
                             directory.resolve("db." + zone.lowerCase() + "signed"),
-                            own,
+                            zoneKeys,
                             input.services().clock(),
                             input.services().random()));
         }
@@ -75,25 +75,25 @@ public final class SignSetup implements PluginSetup {
     /**
  * Reads the keys named by {@code key file KEY...} or {@code key directory DIR...}.
  */
-    private static List<SigningKey> keys(Directive line, DomainName zone, SetupInput input) {
+    private static List<SigningKey> readKeys(Directive line, DomainName zone, SetupInput input) {
         if (line.args().size() < 2) {
             throw line.wrongArguments();
         }
         List<SigningKey> keys = new ArrayList<>();
-        for (Token word : line.args().subList(1, line.args().size())) {
-            Path path = input.path(word.text());
+        for (CorefileToken token : line.args().subList(1, line.args().size())) {
+            Path path = input.resolvePath(token.text());
             try {
                 switch (line.args().getFirst().text()) {
-                    case "file" -> keys.add(key(path));
+                    case "file" -> keys.add(readKey(path));
                     case "directory" -> {
                         for (Path file : findKeyFiles(path, zone)) {
-                            keys.add(key(file));
+                            keys.add(readKey(file));
                         }
                     }
-                    default -> throw line.problem("expected: key file KEY... or key directory DIR...");
+                    default -> throw line.error("expected: key file KEY... or key directory DIR...");
                 }
             } catch (IOException | IllegalArgumentException e) {
-                throw Words.problem(word, String.valueOf(e.getMessage()));
+                throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
             }
         }
         return keys;
@@ -109,10 +109,10 @@ public final class SignSetup implements PluginSetup {
         return files;
     }
 
-    private static SigningKey key(Path file) {
+    private static SigningKey readKey(Path file) {
         String name = file.toString().replaceFirst("\\.(key|private)$", "");
         SigningKey key = SigningKey.read(Path.of(name));
-        if (!key.isEntryPoint()) {
+        if (!key.isKeySigningKey()) {
             throw new IllegalArgumentException(
                     "the DNSKEY in " + name + ".key is not a CSK/KSK (dnssec-keygen -f KSK)");
         }

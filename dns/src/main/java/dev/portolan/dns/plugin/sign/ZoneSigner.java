@@ -34,7 +34,7 @@ final class ZoneSigner {
     /**
  * Sorted in canonical order, which is the order of the NSEC chain (RFC 4034 §6.1).
  */
-    private final TreeMap<Name, TreeMap<Integer, RRset>> names = new TreeMap<>();
+    private final TreeMap<Name, TreeMap<Integer, RRset>> rrsetsByName = new TreeMap<>();
 
     private ZoneSigner(
             SOARecord soa, List<SigningKey> keys, Instant inception, Instant expiration) {
@@ -66,9 +66,9 @@ final class ZoneSigner {
                         .orElseThrow(() -> new IllegalArgumentException("the zone has no SOA"));
         var signer = new ZoneSigner(withSerial(soa, serial), keys, inception, expiration);
         signer.add(signer.soa);
-        zone.stream().filter(record -> !isMade(record, soa.getName())).forEach(signer::add);
+        zone.stream().filter(record -> !isGenerated(record, soa.getName())).forEach(signer::add);
         signer.addKeys();
-        return signer.signed();
+        return signer.signAll();
     }
 
     private static SOARecord withSerial(SOARecord soa, long serial) {
@@ -85,7 +85,7 @@ final class ZoneSigner {
                 soa.getMinimum());
     }
 
-    private static boolean isMade(Record record, Name apex) {
+    private static boolean isGenerated(Record record, Name apex) {
         return switch (record.getType()) {
             case Type.SOA, Type.RRSIG, Type.NSEC -> true;
             case Type.DNSKEY, Type.CDS, Type.CDNSKEY -> record.getName().equals(apex);
@@ -94,7 +94,7 @@ final class ZoneSigner {
     }
 
     private void add(Record record) {
-        names.computeIfAbsent(record.getName(), name -> new TreeMap<>())
+        rrsetsByName.computeIfAbsent(record.getName(), name -> new TreeMap<>())
                 .computeIfAbsent(record.getType(), type -> new RRset())
                 .addRR(record);
     }
@@ -102,24 +102,24 @@ final class ZoneSigner {
     private void addKeys() {
         Name apex = soa.getName();
         for (SigningKey key : keys) {
-            DNSKEYRecord shared = key.in(apex);
-            add(shared);
+            DNSKEYRecord dnskey = key.dnskeyFor(apex);
+            add(dnskey);
             add(
                     new CDNSKEYRecord(
                             apex,
                             DClass.IN,
-                            shared.getTTL(),
-                            shared.getFlags(),
-                            shared.getProtocol(),
-                            shared.getAlgorithm(),
-                            shared.getKey()));
+                            dnskey.getTTL(),
+                            dnskey.getFlags(),
+                            dnskey.getProtocol(),
+                            dnskey.getAlgorithm(),
+                            dnskey.getKey()));
             var digest =
-                    new DSRecord(apex, DClass.IN, shared.getTTL(), DNSSEC.Digest.SHA256, shared);
+                    new DSRecord(apex, DClass.IN, dnskey.getTTL(), DNSSEC.Digest.SHA256, dnskey);
             add(
                     new CDSRecord(
                             apex,
                             DClass.IN,
-                            shared.getTTL(),
+                            dnskey.getTTL(),
                             digest.getFootprint(),
                             digest.getAlgorithm(),
                             digest.getDigestID(),
@@ -127,23 +127,23 @@ final class ZoneSigner {
         }
     }
 
-    private List<Record> signed() throws DNSSEC.DNSSECException {
-        List<Name> own = names.keySet().stream().filter(name -> !isBelowCut(name)).toList();
-        for (int i = 0; i < own.size(); i++) {
-            Name name = own.get(i);
-            Name next = own.get((i + 1) % own.size());
-            add(new NSECRecord(name, DClass.IN, soa.getMinimum(), next, types(name)));
+    private List<Record> signAll() throws DNSSEC.DNSSECException {
+        List<Name> authoritativeNames = rrsetsByName.keySet().stream().filter(name -> !isBelowZoneCut(name)).toList();
+        for (int i = 0; i < authoritativeNames.size(); i++) {
+            Name name = authoritativeNames.get(i);
+            Name next = authoritativeNames.get((i + 1) % authoritativeNames.size());
+            add(new NSECRecord(name, DClass.IN, soa.getMinimum(), next, nsecTypes(name)));
         }
         List<Record> signed = new ArrayList<>();
-        for (Map.Entry<Name, TreeMap<Integer, RRset>> entry : names.entrySet()) {
-            boolean below = isBelowCut(entry.getKey());
-            boolean cut = isCut(entry.getKey());
-            for (RRset set : entry.getValue().values()) {
-                signed.addAll(set.rrs(false));
-                boolean proof = set.getType() == Type.DS || set.getType() == Type.NSEC;
-                if (!below && (!cut || proof)) {
+        for (Map.Entry<Name, TreeMap<Integer, RRset>> entry : rrsetsByName.entrySet()) {
+            boolean isGlue = isBelowZoneCut(entry.getKey());
+            boolean atZoneCut = isZoneCut(entry.getKey());
+            for (RRset rrset : entry.getValue().values()) {
+                signed.addAll(rrset.rrs(false));
+                boolean signedAtCut = rrset.getType() == Type.DS || rrset.getType() == Type.NSEC;
+                if (!isGlue && (!atZoneCut || signedAtCut)) {
                     for (SigningKey key : keys) {
-                        signed.add(key.sign(set, soa.getName(), inception, expiration));
+                        signed.add(key.sign(rrset, soa.getName(), inception, expiration));
                     }
                 }
             }
@@ -156,34 +156,34 @@ final class ZoneSigner {
     /**
  * Returns the types for the bitmap of a name's NSEC record.
  */
-    private int[] types(Name name) {
-        boolean cut = isCut(name);
-        IntStream there =
-                sets(name).keySet().stream()
+    private int[] nsecTypes(Name name) {
+        boolean atZoneCut = isZoneCut(name);
+        IntStream present =
+                rrsetsAt(name).keySet().stream()
                         .mapToInt(Integer::intValue)
-                        .filter(type -> !cut || type == Type.NS || type == Type.DS);
-        return IntStream.concat(there, IntStream.of(Type.RRSIG, Type.NSEC)).sorted().toArray();
+                        .filter(type -> !atZoneCut || type == Type.NS || type == Type.DS);
+        return IntStream.concat(present, IntStream.of(Type.RRSIG, Type.NSEC)).sorted().toArray();
     }
 
-    private Map<Integer, RRset> sets(Name name) {
-        return names.getOrDefault(name, new TreeMap<>());
+    private Map<Integer, RRset> rrsetsAt(Name name) {
+        return rrsetsByName.getOrDefault(name, new TreeMap<>());
     }
 
     /**
  * Returns true if the name is a delegation point.
  */
-    private boolean isCut(Name name) {
-        return !name.equals(soa.getName()) && sets(name).containsKey(Type.NS);
+    private boolean isZoneCut(Name name) {
+        return !name.equals(soa.getName()) && rrsetsAt(name).containsKey(Type.NS);
     }
 
     /**
  * Returns true if the name lies inside a delegated zone, as glue does.
  */
-    private boolean isBelowCut(Name name) {
+    private boolean isBelowZoneCut(Name name) {
         for (Name parent = name;
                 !parent.equals(soa.getName()) && parent.labels() > soa.getName().labels(); ) {
             parent = new Name(parent, 1);
-            if (isCut(parent)) {
+            if (isZoneCut(parent)) {
                 return true;
             }
         }

@@ -3,7 +3,7 @@ package dev.portolan.dns.plugin.strict;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 
 import java.util.Optional;
 
@@ -18,9 +18,9 @@ public final class StrictSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        input.bare();
-        input.parts().offer(Rules.class, Rules.RFC);
-        input.parts().terms(terms -> terms.by(Rules.RFC));
+        input.requireNoArguments();
+        input.context().share(AnswerRules.class, AnswerRules.RFC);
+        input.context().configureBlock(options -> options.withRules(AnswerRules.RFC));
         return Optional.empty();
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.template;
 
-import dev.portolan.dns.template.Template;
+import dev.portolan.dns.template.GoTemplate;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordClass;
@@ -21,22 +21,22 @@ import java.util.OptionalInt;
  * A Go template that produces one resource record per query. A template without actions is parsed into a record only once.
  */
 final class RecordTemplate {
-    private static final long DEFAULT_TTL = 3600;
+    private static final long DEFAULT_TTL_SECONDS = 3600;
 
-    private final Template template;
+    private final GoTemplate template;
     private final Optional<ResourceRecord> constant;
 
-    RecordTemplate(Template template) {
+    RecordTemplate(GoTemplate template) {
         this.template = template;
-        this.constant = template.constant().flatMap(RecordTemplate::readable);
+        this.constant = template.constantOutput().flatMap(RecordTemplate::tryParse);
     }
 
     /**
  * Returns empty for an invalid record. As in CoreDNS, the error is reported at query time.
  */
-    private static Optional<ResourceRecord> readable(String text) {
+    private static Optional<ResourceRecord> tryParse(String text) {
         try {
-            return Optional.of(read(text));
+            return Optional.of(parse(text));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -45,7 +45,7 @@ final class RecordTemplate {
     /**
  * Returns true if the record may be a CNAME, whose target needs another lookup.
  */
-    boolean mayBeAlias() {
+    boolean mayBeCname() {
         return template.toString().toUpperCase(Locale.ROOT).contains("CNAME");
     }
 
@@ -54,50 +54,50 @@ final class RecordTemplate {
  * @throws TemplateException if the template fails to execute
  * @throws IOException if the output is not a valid record
  */
-    ResourceRecord record(Match match) throws IOException {
+    ResourceRecord render(TemplateMatch match) throws IOException {
         if (constant.isPresent()) {
-            return inCaseOf(match, constant.get());
+            return restoreQueryCase(match, constant.get());
         }
-        return inCaseOf(match, read(template.fill(match)));
+        return restoreQueryCase(match, parse(template.execute(match)));
     }
 
     /**
  * Restores the letter case of the query name in the owner name, for clients that randomize it (DNS 0x20).
  */
-    private static ResourceRecord inCaseOf(Match match, ResourceRecord record) {
-        DomainName asked = match.request().query().name();
-        return record.owner().equals(asked) ? record.withOwner(asked) : record;
+    private static ResourceRecord restoreQueryCase(TemplateMatch match, ResourceRecord record) {
+        DomainName queryName = match.request().query().name();
+        return record.owner().equals(queryName) ? record.withOwner(queryName) : record;
     }
 
     /**
  * Parses a zone file line (RFC 1035 §5.1) with the root as origin. TTL and class are optional and may appear in either order.
  */
-    private static ResourceRecord read(String text) throws IOException {
-        var words = new Tokenizer(text);
-        Name owner = words.getName(Name.root);
-        long ttl = DEFAULT_TTL;
+    private static ResourceRecord parse(String text) throws IOException {
+        var tokenizer = new Tokenizer(text);
+        Name owner = tokenizer.getName(Name.root);
+        long ttl = DEFAULT_TTL_SECONDS;
         int recordClass = RecordType.CLASS_IN;
         while (true) {
-            String word = words.getString();
-            OptionalInt type = RecordType.named(word);
-            OptionalInt named = RecordClass.named(word);
-            if (named.isPresent() && named.getAsInt() != RecordClass.ANY) {
-                recordClass = named.getAsInt();
+            String token = tokenizer.getString();
+            OptionalInt type = RecordType.parse(token);
+            OptionalInt parsedClass = RecordClass.parse(token);
+            if (parsedClass.isPresent() && parsedClass.getAsInt() != RecordClass.ANY) {
+                recordClass = parsedClass.getAsInt();
             } else if (type.isPresent()) {
                 return ResourceRecord.of(
                         Record.fromString(
-                                owner, type.getAsInt(), recordClass, ttl, words, Name.root));
+                                owner, type.getAsInt(), recordClass, ttl, tokenizer, Name.root));
             } else {
-                ttl = ttl(word);
+                ttl = parseTtl(token);
             }
         }
     }
 
-    private static long ttl(String word) throws IOException {
+    private static long parseTtl(String token) throws IOException {
         try {
-            return TTL.parseTTL(word);
+            return TTL.parseTTL(token);
         } catch (NumberFormatException e) {
-            throw new IOException("not a TTL: \"" + word + "\"", e);
+            throw new IOException("not a TTL: \"" + token + "\"", e);
         }
     }
 

@@ -13,15 +13,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class TemplateMetrics {
     private final MeterRegistry registry;
     private final String view;
-    private final Map<Key, Counter> matches = new ConcurrentHashMap<>();
+    private final Map<MatchLabels, Counter> matches = new ConcurrentHashMap<>();
 
-    private record Key(String server, String zone, String recordClass, String type) {
+    private record MatchLabels(String server, String zone, String recordClass, String type) {
         /**
  * Groups unknown query types as {@code other}, so that clients cannot inflate the label's cardinality.
  */
-        static Key of(Match match) {
+        static MatchLabels of(TemplateMatch match) {
             String type = match.type();
-            return new Key(
+            return new MatchLabels(
                     match.request().server(),
                     match.zone(),
                     match.recordClass(),
@@ -43,23 +43,23 @@ final class TemplateMetrics {
         this.view = view;
     }
 
-    void matched(Match match) {
+    void countMatch(TemplateMatch match) {
         matches.computeIfAbsent(
-                        Key.of(match), key -> counter("coredns_template_matches", key.tags(view)))
+                        MatchLabels.of(match), labels -> counter("coredns_template_matches", labels.tags(view)))
                 .increment();
     }
 
-    void templateFailed(Match match, String section, RecordTemplate template) {
-        failed("coredns_template_template_failures", match, section, template);
+    void countTemplateFailure(TemplateMatch match, String section, RecordTemplate template) {
+        countFailure("coredns_template_template_failures", match, section, template);
     }
 
-    void recordFailed(Match match, String section, RecordTemplate template) {
-        failed("coredns_template_rr_failures", match, section, template);
+    void countRecordFailure(TemplateMatch match, String section, RecordTemplate template) {
+        countFailure("coredns_template_rr_failures", match, section, template);
     }
 
-    private void failed(String name, Match match, String section, RecordTemplate template) {
+    private void countFailure(String name, TemplateMatch match, String section, RecordTemplate template) {
         Tags tags =
-                Key.of(match).tags(view).and("section", section, "template", template.toString());
+                MatchLabels.of(match).tags(view).and("section", section, "template", template.toString());
         counter(name, tags).increment();
     }
 

@@ -3,14 +3,14 @@ package dev.portolan.dns.plugin.template;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
-import dev.portolan.dns.expression.Expression;
+import dev.portolan.dns.expression.CompiledExpression;
 import dev.portolan.dns.expression.ExpressionException;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordClass;
 import dev.portolan.dns.wire.RecordType;
@@ -29,11 +29,11 @@ import java.util.Optional;
 final class TemplatePlugin implements Plugin {
     static final String NAME = "template";
 
-    private final List<Definition> definitions;
+    private final List<TemplateRule> rules;
     private final TemplateMetrics metrics;
 
-    TemplatePlugin(List<Definition> definitions, TemplateMetrics metrics) {
-        this.definitions = List.copyOf(definitions);
+    TemplatePlugin(List<TemplateRule> rules, TemplateMetrics metrics) {
+        this.rules = List.copyOf(rules);
         this.metrics = metrics;
     }
 
@@ -47,29 +47,29 @@ final class TemplatePlugin implements Plugin {
  */
     @Override
     public boolean mayBlock() {
-        return definitions.stream()
-                .flatMap(definition -> definition.answers().stream())
-                .anyMatch(RecordTemplate::mayBeAlias);
+        return rules.stream()
+                .flatMap(rule -> rule.answers().stream())
+                .anyMatch(RecordTemplate::mayBeCname);
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
-        for (Definition definition : definitions) {
-            Optional<DomainName> zone = zone(definition, request.query());
+        for (TemplateRule rule : rules) {
+            Optional<DomainName> zone = matchingZone(rule, request.query());
             if (zone.isEmpty()) {
                 continue;
             }
-            Optional<Match> match;
+            Optional<TemplateMatch> match;
             try {
-                match = match(definition, request, zone.get());
+                match = match(rule, request, zone.get());
             } catch (ExpressionException e) {
                 return Reply.failure(ResponseCode.SERVFAIL, NAME, String.valueOf(e.getMessage()));
             }
             if (match.isPresent()) {
-                return answer(definition, match.get());
+                return answer(rule, match.get());
             }
-            if (definition.fallthrough().stream().noneMatch(name::isWithin)) {
+            if (rule.fallthrough().stream().noneMatch(name::isWithin)) {
                 return Reply.failure(ResponseCode.SERVFAIL, NAME, "");
             }
         }
@@ -79,13 +79,13 @@ final class TemplatePlugin implements Plugin {
     /**
  * Returns the rule's longest zone that contains the query name, or empty if the class, type or zone does not match.
  */
-    private static Optional<DomainName> zone(Definition definition, Query query) {
-        if (!covers(definition.recordClass(), query.recordClass(), RecordClass.ANY)
-                || !covers(definition.type(), query.type(), RecordType.ANY)) {
+    private static Optional<DomainName> matchingZone(TemplateRule rule, Query query) {
+        if (!matchesOrAny(rule.recordClass(), query.recordClass(), RecordClass.ANY)
+                || !matchesOrAny(rule.type(), query.type(), RecordType.ANY)) {
             return Optional.empty();
         }
         Optional<DomainName> longest = Optional.empty();
-        for (DomainName zone : definition.zones()) {
+        for (DomainName zone : rule.zones()) {
             if (query.name().isWithin(zone)
                     && (longest.isEmpty() || zone.length() > longest.get().length())) {
                 longest = Optional.of(zone);
@@ -94,28 +94,28 @@ final class TemplatePlugin implements Plugin {
         return longest;
     }
 
-    private static boolean covers(int defined, int asked, int any) {
-        return defined == any || asked == any || defined == asked;
+    private static boolean matchesOrAny(int configured, int queried, int any) {
+        return configured == any || queried == any || configured == queried;
     }
 
-    private static Optional<Match> match(Definition definition, Request request, DomainName zone) {
+    private static Optional<TemplateMatch> match(TemplateRule rule, Request request, DomainName zone) {
         Query query = request.query();
-        Query asked =
-                query.about(
+        Query effectiveQuery =
+                query.withQuestion(
                                 query.name(),
-                                query.type() == RecordType.ANY ? definition.type() : query.type())
-                        .inClass(
+                                query.type() == RecordType.ANY ? rule.type() : query.type())
+                        .withClass(
                                 query.recordClass() == RecordClass.ANY
-                                        ? definition.recordClass()
+                                        ? rule.recordClass()
                                         : query.recordClass());
-        if (definition.patterns().isEmpty()) {
-            return wanted(definition, Match.ofAll(request, zone.lowerCase(), asked));
+        if (rule.patterns().isEmpty()) {
+            return evaluateConditions(rule, TemplateMatch.withoutPattern(request, zone.lowerCase(), effectiveQuery));
         }
         String name = query.name().lowerCase();
-        for (Pattern pattern : definition.patterns()) {
+        for (Pattern pattern : rule.patterns()) {
             Matcher matcher = pattern.matcher(name);
             if (matcher.find()) {
-                return wanted(definition, Match.of(request, zone.lowerCase(), asked, matcher));
+                return evaluateConditions(rule, TemplateMatch.of(request, zone.lowerCase(), effectiveQuery, matcher));
             }
         }
         return Optional.empty();
@@ -124,11 +124,11 @@ final class TemplatePlugin implements Plugin {
     /**
  * Evaluates the rule's variables, and returns the match if all conditions are true.
  */
-    private static Optional<Match> wanted(Definition definition, Match match) {
-        for (Definition.Variable variable : definition.variables()) {
-            match.keep(variable.name(), variable.value().evaluate(match));
+    private static Optional<TemplateMatch> evaluateConditions(TemplateRule rule, TemplateMatch match) {
+        for (TemplateRule.Variable variable : rule.variables()) {
+            match.setVariable(variable.name(), variable.value().evaluate(match));
         }
-        for (Expression<Match> condition : definition.conditions()) {
+        for (CompiledExpression<TemplateMatch> condition : rule.conditions()) {
             if (!Boolean.TRUE.equals(condition.evaluate(match))) {
                 return Optional.empty();
             }
@@ -136,27 +136,27 @@ final class TemplatePlugin implements Plugin {
         return Optional.of(match);
     }
 
-    private Reply answer(Definition definition, Match match) {
-        metrics.matched(match);
-        if (definition.code() == ResponseCode.SERVFAIL) {
+    private Reply answer(TemplateRule rule, TemplateMatch match) {
+        metrics.countMatch(match);
+        if (rule.rcode() == ResponseCode.SERVFAIL) {
             return Reply.failure(ResponseCode.SERVFAIL, NAME, "");
         }
         try {
             List<ResourceRecord> answers = new ArrayList<>();
             boolean truncated = false;
-            for (RecordTemplate template : definition.answers()) {
-                ResourceRecord record = record(template, match, "answer");
+            for (RecordTemplate template : rule.answers()) {
+                ResourceRecord record = render(template, match, "answer");
                 answers.add(record);
-                truncated |= follow(record, match.request(), answers);
+                truncated |= followCname(record, match.request(), answers);
             }
             Reply reply =
-                    Reply.bare(definition.code(), Flags.AUTHORITATIVE, NAME, "")
+                    Reply.empty(rule.rcode(), HeaderFlags.AUTHORITATIVE, NAME, "")
                             .withSections(
                                     answers,
-                                    records(definition.authority(), match, "authority"),
-                                    records(definition.additional(), match, "additional"))
-                            .with(Flags.TRUNCATED, truncated);
-            return definition.error().map(reply::with).orElse(reply);
+                                    renderAll(rule.authority(), match, "authority"),
+                                    renderAll(rule.additional(), match, "additional"))
+                            .withFlag(HeaderFlags.TRUNCATED, truncated);
+            return rule.extendedError().map(reply::with).orElse(reply);
         } catch (IOException | TemplateException e) {
             return Reply.failure(ResponseCode.SERVFAIL, NAME, String.valueOf(e.getMessage()));
         }
@@ -165,36 +165,36 @@ final class TemplatePlugin implements Plugin {
     /**
  * Appends the records of a CNAME's target for A and AAAA queries. Returns true if that lookup was truncated.
  */
-    private static boolean follow(
+    private static boolean followCname(
             ResourceRecord record, Request request, List<ResourceRecord> answers) {
         int type = request.query().type();
         if (record.type() != RecordType.CNAME
                 || (type != RecordType.A && type != RecordType.AAAA)) {
             return false;
         }
-        Reply further = request.ask(record.target().orElseThrow(), type);
-        answers.addAll(further.answers());
-        return further.truncated();
+        Reply targetReply = request.lookup(record.target().orElseThrow(), type);
+        answers.addAll(targetReply.answers());
+        return targetReply.truncated();
     }
 
-    private List<ResourceRecord> records(
-            List<RecordTemplate> templates, Match match, String section) throws IOException {
+    private List<ResourceRecord> renderAll(
+            List<RecordTemplate> templates, TemplateMatch match, String section) throws IOException {
         List<ResourceRecord> records = new ArrayList<>(templates.size());
         for (RecordTemplate template : templates) {
-            records.add(record(template, match, section));
+            records.add(render(template, match, section));
         }
         return records;
     }
 
-    private ResourceRecord record(RecordTemplate template, Match match, String section)
+    private ResourceRecord render(RecordTemplate template, TemplateMatch match, String section)
             throws IOException {
         try {
-            return template.record(match);
+            return template.render(match);
         } catch (TemplateException e) {
-            metrics.templateFailed(match, section, template);
+            metrics.countTemplateFailure(match, section, template);
             throw e;
         } catch (IOException e) {
-            metrics.recordFailed(match, section, template);
+            metrics.countRecordFailure(match, section, template);
             throw e;
         }
     }

@@ -4,18 +4,18 @@ import com.google.re2j.Pattern;
 
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
-import dev.portolan.dns.expression.Expression;
+import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.expression.CompiledExpression;
 import dev.portolan.dns.expression.ExpressionException;
-import dev.portolan.dns.expression.Kind;
-import dev.portolan.dns.expression.QueryVocabulary;
-import dev.portolan.dns.expression.Vocabulary;
+import dev.portolan.dns.expression.ValueKind;
+import dev.portolan.dns.expression.QueryFunctions;
+import dev.portolan.dns.expression.ExpressionEnvironment;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
-import dev.portolan.dns.template.Functions;
-import dev.portolan.dns.template.Template;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.template.GoTemplateFunctions;
+import dev.portolan.dns.template.GoTemplate;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
@@ -31,16 +31,16 @@ import java.util.Optional;
  * Parses the Corefile directive {@code template CLASS TYPE [ZONES...] { match REGEX...; var NAME EXPRESSION; expr EXPRESSION; answer|additional|authority RECORD...; rcode CODE; ederror CODE [TEXT]; fallthrough [ZONES...] }}.
  */
 public final class TemplateSetup implements PluginSetup {
-    private static final Vocabulary<Match> VOCABULARY =
-            QueryVocabulary.of(Match::request)
-                    .function(
+    private static final ExpressionEnvironment<TemplateMatch> BASE_ENVIRONMENT =
+            QueryFunctions.environment(TemplateMatch::request)
+                    .withFunction(
                             "group",
-                            List.of(Kind.ANY),
-                            Kind.STRING,
+                            List.of(ValueKind.ANY),
+                            ValueKind.STRING,
                             (match, arguments) -> match.group(arguments.getFirst()));
-    private static final Functions FUNCTIONS =
-            Functions.COMMON.and("parseInt", TemplateSetup::parseInt);
-    private static final int HIGHEST_ERROR = 0xffff;
+    private static final GoTemplateFunctions FUNCTIONS =
+            GoTemplateFunctions.BUILT_IN.withFunction("parseInt", TemplateSetup::parseInt);
+    private static final int MAX_EXTENDED_ERROR_CODE = 0xffff;
 
     @Override
     public String name() {
@@ -49,12 +49,12 @@ public final class TemplateSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        List<Definition> definitions = new ArrayList<>();
+        List<TemplateRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            definitions.add(new Reader(directive, input).read());
+            rules.add(new RuleParser(directive, input).parse());
         }
-        var metrics = new TemplateMetrics(input.services().registry(), input.parts().viewName());
-        return Optional.of(new TemplatePlugin(definitions, metrics));
+        var metrics = new TemplateMetrics(input.services().registry(), input.context().viewName());
+        return Optional.of(new TemplatePlugin(rules, metrics));
     }
 
     /**
@@ -81,37 +81,37 @@ public final class TemplateSetup implements PluginSetup {
     /**
  * Parses a single directive.
  */
-    private static final class Reader {
+    private static final class RuleParser {
         private final Directive directive;
         private final SetupInput input;
         private final List<Pattern> patterns = new ArrayList<>();
-        private final List<Definition.Variable> variables = new ArrayList<>();
-        private final List<Expression<Match>> conditions = new ArrayList<>();
+        private final List<TemplateRule.Variable> variables = new ArrayList<>();
+        private final List<CompiledExpression<TemplateMatch>> conditions = new ArrayList<>();
         private final List<RecordTemplate> answers = new ArrayList<>();
         private final List<RecordTemplate> authority = new ArrayList<>();
         private final List<RecordTemplate> additional = new ArrayList<>();
-        private Vocabulary<Match> vocabulary = VOCABULARY;
-        private int code = ResponseCode.NOERROR;
-        private Optional<EdnsOption> error = Optional.empty();
+        private ExpressionEnvironment<TemplateMatch> environment = BASE_ENVIRONMENT;
+        private int rcode = ResponseCode.NOERROR;
+        private Optional<EdnsOption> extendedError = Optional.empty();
         private List<DomainName> fallthrough = List.of();
 
-        Reader(Directive directive, SetupInput input) {
+        RuleParser(Directive directive, SetupInput input) {
             this.directive = directive;
             this.input = input;
         }
 
-        Definition read() {
-            List<Token> args = directive.args();
+        TemplateRule parse() {
+            List<CorefileToken> args = directive.args();
             if (args.size() < 2) {
                 throw directive.wrongArguments();
             }
-            Token recordClass = args.get(0);
-            Token type = args.get(1);
-            directive.block().forEach(this::read);
-            return new Definition(
-                    RecordClass.named(recordClass.text())
+            CorefileToken recordClass = args.get(0);
+            CorefileToken type = args.get(1);
+            directive.block().forEach(this::parseOption);
+            return new TemplateRule(
+                    RecordClass.parse(recordClass.text())
                             .orElseThrow(() -> invalid(recordClass, "query class")),
-                    RecordType.named(type.text()).orElseThrow(() -> invalid(type, "RR type")),
+                    RecordType.parse(type.text()).orElseThrow(() -> invalid(type, "RR type")),
                     input.zonesOrBlock(args.subList(2, args.size())),
                     patterns,
                     variables,
@@ -119,90 +119,90 @@ public final class TemplateSetup implements PluginSetup {
                     answers,
                     authority,
                     additional,
-                    code,
-                    error,
+                    rcode,
+                    extendedError,
                     fallthrough);
         }
 
-        private void read(Directive line) {
-            switch (line.word()) {
-                case "match" -> some(line).forEach(word -> patterns.add(Words.pattern(word)));
-                case "var" -> variable(line);
-                case "expr" -> conditions.add(expression(line, some(line)));
-                case "answer" -> records(line, answers);
-                case "authority" -> records(line, authority);
-                case "additional" -> records(line, additional);
+        private void parseOption(Directive line) {
+            switch (line.keyword()) {
+                case "match" -> requireArguments(line).forEach(token -> patterns.add(DirectiveArguments.pattern(token)));
+                case "var" -> parseVariable(line);
+                case "expr" -> conditions.add(compileExpression(line, requireArguments(line)));
+                case "answer" -> compileRecords(line, answers);
+                case "authority" -> compileRecords(line, authority);
+                case "additional" -> compileRecords(line, additional);
                 case "rcode" -> {
-                    line.onlyWord();
-                    Token word = line.args().getFirst();
-                    code =
-                            ResponseCode.named(word.text())
-                                    .orElseThrow(() -> invalid(word, "response code"));
+                    line.singleArg();
+                    CorefileToken token = line.args().getFirst();
+                    rcode =
+                            ResponseCode.parse(token.text())
+                                    .orElseThrow(() -> invalid(token, "response code"));
                 }
-                case "ederror" -> error = Optional.of(error(line));
+                case "ederror" -> extendedError = Optional.of(parseExtendedError(line));
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 case "upstream" -> {
                     // Accepted for old Corefiles. CNAMEs are always followed.
                 }
-                default -> throw directive.unknown(line);
+                default -> throw directive.unknownProperty(line);
             }
         }
 
-        private static List<Token> some(Directive line) {
+        private static List<CorefileToken> requireArguments(Directive line) {
             if (line.args().isEmpty()) {
                 throw line.wrongArguments();
             }
             return line.args();
         }
 
-        private void variable(Directive line) {
+        private void parseVariable(Directive line) {
             if (line.args().size() < 2) {
                 throw line.wrongArguments();
             }
             String name = line.args().getFirst().text();
             if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-                throw line.problem("\"" + name + "\" is not a valid variable name");
+                throw line.error("\"" + name + "\" is not a valid variable name");
             }
-            if (vocabulary.has(name)) {
-                throw line.problem("\"" + name + "\" is already defined as a function or variable");
+            if (environment.defines(name)) {
+                throw line.error("\"" + name + "\" is already defined as a function or variable");
             }
-            List<Token> words = line.args().subList(1, line.args().size());
-            Expression<Match> value = expression(line, words);
-            variables.add(new Definition.Variable(name, value));
-            vocabulary = vocabulary.variable(name, value.kind(), match -> match.variable(name));
+            List<CorefileToken> tokens = line.args().subList(1, line.args().size());
+            CompiledExpression<TemplateMatch> value = compileExpression(line, tokens);
+            variables.add(new TemplateRule.Variable(name, value));
+            environment = environment.withVariable(name, value.kind(), match -> match.variable(name));
         }
 
-        private Expression<Match> expression(Directive line, List<Token> words) {
+        private CompiledExpression<TemplateMatch> compileExpression(Directive line, List<CorefileToken> tokens) {
             try {
-                return Expression.compile(
-                        String.join(" ", words.stream().map(Token::text).toList()), vocabulary);
+                return CompiledExpression.compile(
+                        String.join(" ", tokens.stream().map(CorefileToken::text).toList()), environment);
             } catch (ExpressionException e) {
-                throw line.problem(String.valueOf(e.getMessage()));
+                throw line.error(String.valueOf(e.getMessage()));
             }
         }
 
-        private static void records(Directive line, List<RecordTemplate> templates) {
-            for (Token word : some(line)) {
+        private static void compileRecords(Directive line, List<RecordTemplate> templates) {
+            for (CorefileToken token : requireArguments(line)) {
                 try {
-                    templates.add(new RecordTemplate(Template.compile(word.text(), FUNCTIONS)));
+                    templates.add(new RecordTemplate(GoTemplate.compile(token.text(), FUNCTIONS)));
                 } catch (TemplateException e) {
-                    throw Words.problem(word, "could not compile template: " + e.getMessage());
+                    throw DirectiveArguments.error(token, "could not compile template: " + e.getMessage());
                 }
             }
         }
 
-        private static EdnsOption error(Directive line) {
-            List<Token> args = some(line);
+        private static EdnsOption parseExtendedError(Directive line) {
+            List<CorefileToken> args = requireArguments(line);
             if (args.size() > 2) {
                 throw line.wrongArguments();
             }
             return EdnsOption.extendedError(
-                    Words.number(args.getFirst(), 0, HIGHEST_ERROR),
+                    DirectiveArguments.integer(args.getFirst(), 0, MAX_EXTENDED_ERROR_CODE),
                     args.size() > 1 ? args.getLast().text() : "");
         }
 
-        private static CorefileException invalid(Token word, String what) {
-            return Words.problem(word, "invalid " + what + " " + word.text());
+        private static CorefileException invalid(CorefileToken token, String description) {
+            return DirectiveArguments.error(token, "invalid " + description + " " + token.text());
         }
     }
 }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.timeouts;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -14,8 +14,8 @@ import java.util.Optional;
  * Parses the Corefile directive {@code timeouts { read DURATION; write DURATION; idle DURATION; maxtcpqueries N }}.
  */
 public final class TimeoutsSetup implements PluginSetup {
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofHours(24);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
     @Override
     public String name() {
@@ -29,53 +29,53 @@ public final class TimeoutsSetup implements PluginSetup {
                 throw directive.wrongArguments();
             }
             if (directive.block().isEmpty()) {
-                throw directive.problem("timeouts block with no timeouts specified");
+                throw directive.error("timeouts block with no timeouts specified");
             }
-            directive.block().forEach(line -> set(line, input));
+            directive.block().forEach(line -> applyOption(line, input));
         }
         return Optional.empty();
     }
 
-    private static void set(Directive line, SetupInput input) {
-        line.onlyWord();
-        if (line.word().equals("maxtcpqueries")) {
-            int count = queries(line);
-            input.parts().listen(how -> how.withTcpQueries(count));
+    private static void applyOption(Directive line, SetupInput input) {
+        line.singleArg();
+        if (line.keyword().equals("maxtcpqueries")) {
+            int count = parseMaxQueries(line);
+            input.context().configureListeners(options -> options.withMaxTcpQueries(count));
             return;
         }
-        Duration timeout = timeout(line.args().getFirst());
-        if (timeout.compareTo(SHORTEST) < 0 || timeout.compareTo(LONGEST) > 0) {
-            throw line.problem(
+        Duration timeout = parseTimeout(line.args().getFirst());
+        if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+            throw line.error(
                     "timeout provided '"
-                            + line.onlyWord()
+                            + line.singleArg()
                             + "' needs to be between 1 second and 24 hours");
         }
-        switch (line.word()) {
-            case "read" -> input.parts().listen(how -> how.withRead(timeout));
-            case "write" -> input.parts().listen(how -> how.withWrite(timeout));
-            case "idle" -> input.parts().listen(how -> how.withIdle(timeout));
-            default -> throw line.problem("unknown option: '" + line.word() + "'");
+        switch (line.keyword()) {
+            case "read" -> input.context().configureListeners(options -> options.withReadTimeout(timeout));
+            case "write" -> input.context().configureListeners(options -> options.withWriteTimeout(timeout));
+            case "idle" -> input.context().configureListeners(options -> options.withIdleTimeout(timeout));
+            default -> throw line.error("unknown option: '" + line.keyword() + "'");
         }
     }
 
     /**
  * Parses a duration. A number without a unit means seconds.
  */
-    private static Duration timeout(Token word) {
-        return word.text().matches("[0-9]{1,9}")
-                ? Duration.ofSeconds(Integer.parseInt(word.text()))
-                : Words.duration(word);
+    private static Duration parseTimeout(CorefileToken token) {
+        return token.text().matches("[0-9]{1,9}")
+                ? Duration.ofSeconds(Integer.parseInt(token.text()))
+                : DirectiveArguments.duration(token);
     }
 
-    private static int queries(Directive line) {
+    private static int parseMaxQueries(Directive line) {
         int count;
         try {
-            count = Integer.parseInt(line.onlyWord());
+            count = Integer.parseInt(line.singleArg());
         } catch (NumberFormatException e) {
-            throw line.problem("invalid value for maxtcpqueries: '" + line.onlyWord() + "'");
+            throw line.error("invalid value for maxtcpqueries: '" + line.singleArg() + "'");
         }
         if (count != -1 && count < 1) {
-            throw line.problem("maxtcpqueries needs to be -1 (no limit) or a positive number");
+            throw line.error("maxtcpqueries needs to be -1 (no limit) or a positive number");
         }
         return count;
     }

@@ -24,9 +24,9 @@ public final class PemFiles {
     private PemFiles() {}
 
     /** Returns key managers for a certificate chain and its unencrypted key. */
-    public static KeyManagerFactory keys(Path certificate, Path key) throws IOException {
+    public static KeyManagerFactory loadKeyManagers(Path certificateFile, Path keyFile) throws IOException {
         try {
-            return TlsIdentity.parse(certificate + " with " + key, read(certificate), read(key))
+            return TlsIdentity.parse(certificateFile + " with " + keyFile, read(certificateFile), read(keyFile))
                     .keyManagers();
         } catch (PemException e) {
             throw new IOException(e.getMessage(), e);
@@ -34,11 +34,11 @@ public final class PemFiles {
     }
 
     /** Returns a trust manager for the authorities in a file, or for the JDK's if there is none. */
-    public static X509ExtendedTrustManager trust(Optional<Path> authority) throws IOException {
+    public static X509ExtendedTrustManager loadTrustManager(Optional<Path> caFile) throws IOException {
         try {
             TrustManagerFactory factory;
-            if (authority.isPresent()) {
-                factory = Pem.trustManagers(authority.get().toString(), read(authority.get()));
+            if (caFile.isPresent()) {
+                factory = Pem.trustManagers(caFile.get().toString(), read(caFile.get()));
             } else {
                 factory = TrustManagerFactory.getInstance("PKIX");
                 factory.init((KeyStore) null);

@@ -4,7 +4,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import java.util.Set;
  * Parses the Corefile directive {@code tls CERT KEY [CA] { client_auth MODE }}.
  */
 public final class TlsSetup implements PluginSetup {
-    private static final Set<String> ACME =
+    private static final Set<String> ACME_OPTIONS =
             Set.of("acme", "email", "ca", "storage", "ca_root", "resolver");
 
     @Override
@@ -29,32 +29,32 @@ public final class TlsSetup implements PluginSetup {
         if (input.directives().size() > 1) {
             throw input.directives()
                     .get(1)
-                    .problem("TLS already configured for this server instance");
+                    .error("TLS already configured for this server instance");
         }
-        Directive directive = input.only();
-        ClientAuthentication clients = ClientAuthentication.NOCERT;
+        Directive directive = input.singleDirective();
+        TlsClientAuthMode clientAuth = TlsClientAuthMode.NOCERT;
         for (Directive line : directive.block()) {
-            if (ACME.contains(line.word()) || line.word().equals("keylog")) {
-                throw line.problem(line.word() + " is not available in Portolan: use tls CERT KEY [CA]");
+            if (ACME_OPTIONS.contains(line.keyword()) || line.keyword().equals("keylog")) {
+                throw line.error(line.keyword() + " is not available in Portolan: use tls CERT KEY [CA]");
             }
-            if (!line.word().equals("client_auth")) {
-                throw line.problem("unknown option '" + line.word() + "'");
+            if (!line.keyword().equals("client_auth")) {
+                throw line.error("unknown option '" + line.keyword() + "'");
             }
-            String kind = line.onlyWord();
-            clients =
-                    ClientAuthentication.find(kind)
+            String mode = line.singleArg();
+            clientAuth =
+                    TlsClientAuthMode.find(mode)
                             .orElseThrow(() ->
-                                    line.problem("unknown authentication type '" + kind + "'"));
+                                    line.error("unknown authentication type '" + mode + "'"));
         }
         if (directive.args().size() < 2 || directive.args().size() > 3) {
             throw directive.wrongArguments();
         }
-        List<Path> files = directive.words().stream().map(input::path).toList();
+        List<Path> files = directive.argValues().stream().map(input::resolvePath).toList();
         try {
-            ServerTls tls = ServerTls.read(files, clients);
-            input.parts().listen(how -> how.withTls(tls));
+            ReloadingTlsConfig tls = ReloadingTlsConfig.load(files, clientAuth);
+            input.context().configureListeners(options -> options.withTls(tls));
         } catch (IOException e) {
-            throw Words.problem(directive.args().getFirst(), String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(directive.args().getFirst(), String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }

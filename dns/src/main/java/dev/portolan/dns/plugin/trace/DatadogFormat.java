@@ -16,33 +16,33 @@ import java.util.Map;
 
 /**
  * Encodes spans for the Datadog agent, grouped by trace. Datadog IDs have 64 bits, so the upper half of a trace ID travels in a tag.
- * @param analyzed the fraction of traces to analyze, from 0 to 1
+ * @param analyticsRate the fraction of traces to analyze, from 0 to 1
  * @see <a href="https://docs.datadoghq.com/tracing/guide/send_traces_to_agent_by_api/">Datadog</a>
  */
-record DatadogFormat(String service, double analyzed) implements SpanFormat {
-    private static final int HALF_OF_TRACE_ID = 16;
+record DatadogFormat(String serviceName, double analyticsRate) implements SpanFormat {
+    private static final int HEX_DIGITS_PER_ID = 16;
 
     @Override
-    public JsonNode of(Collection<SpanData> spans) {
-        ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    public JsonNode encode(Collection<SpanData> spans) {
+        ArrayNode payload = JsonNodeFactory.instance.arrayNode();
         Map<String, ArrayNode> traces = new LinkedHashMap<>();
         for (SpanData span : spans) {
-            traces.computeIfAbsent(span.getTraceId(), id -> all.addArray()).add(of(span));
+            traces.computeIfAbsent(span.getTraceId(), id -> payload.addArray()).add(encode(span));
         }
-        return all;
+        return payload;
     }
 
-    private ObjectNode of(SpanData span) {
+    private ObjectNode encode(SpanData span) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         SpanContext parent = span.getParentSpanContext();
-        boolean isFirst = !parent.isValid() || parent.isRemote();
+        boolean isLocalRoot = !parent.isValid() || parent.isRemote();
         String traceId = span.getTraceId();
-        node.put("trace_id", number(traceId.substring(HALF_OF_TRACE_ID)))
-                .put("span_id", number(span.getSpanId()))
-                .put("parent_id", parent.isValid() ? number(parent.getSpanId()) : BigInteger.ZERO)
+        node.put("trace_id", parseHexId(traceId.substring(HEX_DIGITS_PER_ID)))
+                .put("span_id", parseHexId(span.getSpanId()))
+                .put("parent_id", parent.isValid() ? parseHexId(parent.getSpanId()) : BigInteger.ZERO)
                 .put("name", span.getName())
                 .put("resource", span.getName())
-                .put("service", service)
+                .put("service", serviceName)
                 .put("type", "dns")
                 .put("start", span.getStartEpochNanos())
                 .put("duration", Math.max(1, span.getEndEpochNanos() - span.getStartEpochNanos()))
@@ -52,17 +52,17 @@ record DatadogFormat(String service, double analyzed) implements SpanFormat {
         if (span.getStatus().getStatusCode() == StatusCode.ERROR) {
             meta.put("error.message", span.getStatus().getDescription());
         }
-        if (isFirst) {
-            meta.put("_dd.p.tid", traceId.substring(0, HALF_OF_TRACE_ID));
+        if (isLocalRoot) {
+            meta.put("_dd.p.tid", traceId.substring(0, HEX_DIGITS_PER_ID));
             ObjectNode metrics = node.putObject("metrics").put("_sampling_priority_v1", 1);
-            if (analyzed > 0) {
-                metrics.put("_dd1.sr.eausr", analyzed);
+            if (analyticsRate > 0) {
+                metrics.put("_dd1.sr.eausr", analyticsRate);
             }
         }
         return node;
     }
 
-    private static BigInteger number(String id) {
+    private static BigInteger parseHexId(String id) {
         return new BigInteger(id, 16);
     }
 }

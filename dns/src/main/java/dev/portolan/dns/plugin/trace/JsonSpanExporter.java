@@ -27,7 +27,7 @@ final class JsonSpanExporter implements SpanExporter {
     private final String method;
     private final SpanFormat format;
     private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
-    private final AtomicBoolean isTaken = new AtomicBoolean(true);
+    private final AtomicBoolean lastExportSucceeded = new AtomicBoolean(true);
 
     JsonSpanExporter(URI url, String method, SpanFormat format) {
         this.url = url;
@@ -46,24 +46,24 @@ final class JsonSpanExporter implements SpanExporter {
                         .header("content-type", "application/json")
                         .method(
                                 method,
-                                HttpRequest.BodyPublishers.ofString(format.of(spans).toString()))
+                                HttpRequest.BodyPublishers.ofString(format.encode(spans).toString()))
                         .build();
         try {
             int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-            return tell(status / 100 == 2, "status " + status);
+            return recordResult(status / 100 == 2, "status " + status);
         } catch (IOException e) {
-            return tell(false, e.toString());
+            return recordResult(false, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CompletableResultCode.ofFailure();
         }
     }
 
-    private CompletableResultCode tell(boolean taken, String detail) {
-        if (isTaken.getAndSet(taken) && !taken) {
+    private CompletableResultCode recordResult(boolean succeeded, String detail) {
+        if (lastExportSucceeded.getAndSet(succeeded) && !succeeded) {
             log.warn("event=dns.trace.unsent to={} detail=\"{}\"", url, detail);
         }
-        return taken ? CompletableResultCode.ofSuccess() : CompletableResultCode.ofFailure();
+        return succeeded ? CompletableResultCode.ofSuccess() : CompletableResultCode.ofFailure();
     }
 
     @Override

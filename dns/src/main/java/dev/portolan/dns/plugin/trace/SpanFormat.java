@@ -11,5 +11,5 @@ import java.util.Collection;
  */
 @FunctionalInterface
 interface SpanFormat {
-    JsonNode of(Collection<SpanData> spans);
+    JsonNode encode(Collection<SpanData> spans);
 }

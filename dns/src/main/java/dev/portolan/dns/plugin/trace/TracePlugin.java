@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.trace;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.IpLiteral;
-import dev.portolan.dns.plugin.MustWait;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.RecordType;
@@ -24,23 +24,23 @@ final class TracePlugin implements Plugin {
     /**
  * The metadata label of the trace ID, for example for {@code {/trace/traceid}} in a log format.
  */
-    private static final String TRACE_ID = "trace/traceid";
+    private static final String TRACE_ID_LABEL = "trace/traceid";
 
     private final TraceSettings settings;
-    private final AtomicLong asked = new AtomicLong();
+    private final AtomicLong queryCount = new AtomicLong();
 
     /**
  * Null until the server has started.
  */
-    private volatile @Nullable Tracing tracing;
+    private volatile @Nullable QueryTracer tracer;
 
     TracePlugin(TraceSettings settings) {
         this.settings = settings;
     }
 
     AutoCloseable start() {
-        var started = new Tracing(settings);
-        tracing = started;
+        var started = new QueryTracer(settings);
+        tracer = started;
         return started;
     }
 
@@ -50,16 +50,16 @@ final class TracePlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
-        Tracing current = tracing;
-        if (current == null || settings.every() == 0 || isWithinTrace()) {
+    public Reply serve(Request request, QueryHandler next) {
+        QueryTracer current = tracer;
+        if (current == null || settings.sampleEvery() == 0 || isWithinTrace()) {
             return next.handle(request);
         }
-        boolean chosen = asked.incrementAndGet() % settings.every() == 0;
+        boolean sampled = queryCount.incrementAndGet() % settings.sampleEvery() == 0;
         try {
-            return chosen ? trace(current.begin(request), request, next) : next.handle(request);
-        } catch (MustWait e) {
-            asked.decrementAndGet();
+            return sampled ? trace(current.startQuerySpan(request), request, next) : next.handle(request);
+        } catch (WouldBlockSignal e) {
+            queryCount.decrementAndGet();
             throw e;
         }
     }
@@ -68,14 +68,14 @@ final class TracePlugin implements Plugin {
         return Span.current().getSpanContext().isValid();
     }
 
-    private static Reply trace(Span span, Request request, Handler next) {
-        request.metadata().put(TRACE_ID, span.getSpanContext()::getTraceId);
+    private static Reply trace(Span span, Request request, QueryHandler next) {
+        request.metadata().put(TRACE_ID_LABEL, span.getSpanContext()::getTraceId);
         span.setAttribute("coredns.io/name", request.query().name().lowerCase());
         span.setAttribute("coredns.io/type", RecordType.name(request.query().type()));
         span.setAttribute("coredns.io/proto", request.transport().label());
         span.setAttribute(
-                "coredns.io/remote", IpLiteral.text(request.client().getAddress().getAddress()));
-        return within(
+                "coredns.io/remote", IpLiteral.format(request.client().getAddress().getAddress()));
+        return runInSpan(
                 span,
                 () -> {
                     Reply reply = next.handle(request);
@@ -85,32 +85,32 @@ final class TracePlugin implements Plugin {
     }
 
     @Override
-    public Handler watch(Plugin link, Handler handler) {
+    public QueryHandler wrapDownstream(Plugin plugin, QueryHandler handler) {
         return request -> {
-            Tracing current = tracing;
+            QueryTracer current = tracer;
             return current == null || !isWithinTrace()
                     ? handler.handle(request)
-                    : within(current.beginWithin(link.name()), () -> handler.handle(request));
+                    : runInSpan(current.startChildSpan(plugin.name()), () -> handler.handle(request));
         };
     }
 
     @FunctionalInterface
-    private interface Answering {
-        Reply answer();
+    private interface ReplySupplier {
+        Reply get();
     }
 
     /**
- * Produces a response within a span. On {@link MustWait} the query is retried on another thread, so the span is left unfinished and is never exported.
+ * Produces a response within a span. On {@link WouldBlockSignal} the query is retried on another thread, so the span is left unfinished and is never exported.
  */
-    private static Reply within(Span span, Answering answering) {
+    private static Reply runInSpan(Span span, ReplySupplier supplier) {
         try (Scope _ = span.makeCurrent()) {
-            Reply reply = answering.answer();
+            Reply reply = supplier.get();
             if (!reply.error().isEmpty()) {
                 span.setStatus(StatusCode.ERROR, reply.error());
             }
             span.end();
             return reply;
-        } catch (MustWait e) {
+        } catch (WouldBlockSignal e) {
             throw e;
         } catch (RuntimeException e) {
             span.setStatus(StatusCode.ERROR, e.toString());

@@ -5,11 +5,11 @@ import java.time.Duration;
 
 /**
  * The parsed options of a {@code trace} directive.
- * @param every N to trace every Nth query, or 0 to trace none
- * @param shared whether to join a traced client's span instead of creating a child span
+ * @param sampleEvery N to trace every Nth query, or 0 to trace none
+ * @param sharesClientSpan whether to join a traced client's span instead of creating a child span
  */
 record TraceSettings(
-        Collector collector, URI url, long every, String service, boolean shared, Sending sending) {
+        Collector collector, URI url, long sampleEvery, String serviceName, boolean sharesClientSpan, ExportOptions export) {
     /**
  * The supported tracing backends.
  */
@@ -30,15 +30,15 @@ record TraceSettings(
 
     /**
  * The options of the span exporter.
- * @param waiting the limit on queued spans; further spans are dropped
- * @param batch the limit on spans per request
- * @param interval the delay after which an incomplete batch is sent
- * @param analyzed the fraction of traces that Datadog analyzes, from 0 to 1
+ * @param maxQueueSize the limit on queued spans; further spans are dropped
+ * @param maxBatchSize the limit on spans per request
+ * @param batchInterval the delay after which an incomplete batch is sent
+ * @param analyticsRate the fraction of traces that Datadog analyzes, from 0 to 1
  */
-    record Sending(int waiting, int batch, Duration interval, double analyzed) {
+    record ExportOptions(int maxQueueSize, int maxBatchSize, Duration batchInterval, double analyticsRate) {
         /**
  * The defaults of CoreDNS.
  */
-        static final Sending DEFAULT = new Sending(1000, 100, Duration.ofSeconds(1), 0);
+        static final ExportOptions DEFAULT = new ExportOptions(1000, 100, Duration.ofSeconds(1), 0);
     }
 }

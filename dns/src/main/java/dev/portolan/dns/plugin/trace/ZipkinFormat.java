@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
  * Encodes spans in Zipkin's JSON format.
  * @see <a href="https://zipkin.io/zipkin-api/">Zipkin API, version 2</a>
  */
-record ZipkinFormat(String service) implements SpanFormat {
+record ZipkinFormat(String serviceName) implements SpanFormat {
     @Override
-    public JsonNode of(Collection<SpanData> spans) {
-        var all = JsonNodeFactory.instance.arrayNode();
-        spans.forEach(span -> all.add(of(span)));
-        return all;
+    public JsonNode encode(Collection<SpanData> spans) {
+        var payload = JsonNodeFactory.instance.arrayNode();
+        spans.forEach(span -> payload.add(encode(span)));
+        return payload;
     }
 
-    private ObjectNode of(SpanData span) {
+    private ObjectNode encode(SpanData span) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("traceId", span.getTraceId()).put("id", span.getSpanId());
         SpanContext parent = span.getParentSpanContext();
@@ -37,13 +37,13 @@ record ZipkinFormat(String service) implements SpanFormat {
         if (span.getKind() == SpanKind.SERVER) {
             node.put("kind", "SERVER");
         }
-        long start = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
-        long end = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
+        long startMicros = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
+        long endMicros = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
         // Zipkin treats a duration of zero as unknown.
         node.put("name", span.getName())
-                .put("timestamp", start)
-                .put("duration", Math.max(1, end - start));
-        node.putObject("localEndpoint").put("serviceName", service);
+                .put("timestamp", startMicros)
+                .put("duration", Math.max(1, endMicros - startMicros));
+        node.putObject("localEndpoint").put("serviceName", serviceName);
         ObjectNode tags = node.putObject("tags");
         span.getAttributes().forEach((key, value) -> tags.put(key.getKey(), value.toString()));
         if (span.getStatus().getStatusCode() == StatusCode.ERROR) {

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.transfer;
 
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -30,23 +30,23 @@ final class TransferPlugin implements Plugin {
     }
 
     @Override
-    public long version() {
+    public long cacheVersion() {
         return 0; // transfers are never cached
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         int type = request.query().type();
         if (type != RecordType.AXFR && type != RecordType.IXFR) {
             return next.handle(request);
         }
-        Optional<TransferRule> rule = rule(rules, request.query().name());
+        Optional<TransferRule> rule = findRule(rules, request.query().name());
         if (rule.isPresent()) {
             InetAddress client = request.client().getAddress();
             if (!rule.get().allows(client)) {
                 return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "");
             }
-            request.metadata().put(Metadata.TRANSFER, client::getHostAddress);
+            request.metadata().put(QueryMetadata.TRANSFER_ALLOWED, client::getHostAddress);
         }
         return next.handle(request);
     }
@@ -54,13 +54,13 @@ final class TransferPlugin implements Plugin {
     /**
  * Returns the rule with the longest zone that contains the name. The first rule wins a tie.
  */
-    static Optional<TransferRule> rule(List<TransferRule> rules, DomainName name) {
+    static Optional<TransferRule> findRule(List<TransferRule> rules, DomainName name) {
         Optional<TransferRule> best = Optional.empty();
         int longest = -1;
         for (TransferRule rule : rules) {
-            int match = rule.match(name);
-            if (match > longest) {
-                longest = match;
+            int matchedLabels = rule.longestMatch(name);
+            if (matchedLabels > longest) {
+                longest = matchedLabels;
                 best = Optional.of(rule);
             }
         }

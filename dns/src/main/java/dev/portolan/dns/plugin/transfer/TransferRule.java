@@ -12,27 +12,27 @@ import java.util.Optional;
 
 /**
  * A parsed {@code transfer} directive: the clients that may transfer some zones, and the secondaries to notify.
- * @param toAll whether every client is allowed ({@code to *})
- * @param from the local address from which NOTIFY messages are sent
+ * @param allowsAll whether every client is allowed ({@code to *})
+ * @param notifySource the local address from which NOTIFY messages are sent
  * @param key the TSIG key that signs NOTIFY messages
  */
 record TransferRule(
         List<DomainName> zones,
-        boolean toAll,
-        List<Cidr> to,
-        List<InetSocketAddress> notified,
-        Optional<InetAddress> from,
+        boolean allowsAll,
+        List<Cidr> allowedNetworks,
+        List<InetSocketAddress> notifyTargets,
+        Optional<InetAddress> notifySource,
         Optional<TSIG> key) {
     TransferRule {
         zones = List.copyOf(zones);
-        to = List.copyOf(to);
-        notified = List.copyOf(notified);
+        allowedNetworks = List.copyOf(allowedNetworks);
+        notifyTargets = List.copyOf(notifyTargets);
     }
 
     /**
  * Returns the label count of the longest zone that contains the name, or -1 if none does.
  */
-    int match(DomainName name) {
+    int longestMatch(DomainName name) {
         int longest = -1;
         for (DomainName zone : zones) {
             if (name.isWithin(zone)) {
@@ -44,6 +44,6 @@ record TransferRule(
 
     boolean allows(InetAddress client) {
         byte[] address = client.getAddress();
-        return toAll || to.stream().anyMatch(network -> network.contains(address));
+        return allowsAll || allowedNetworks.stream().anyMatch(network -> network.contains(address));
     }
 }

@@ -2,12 +2,12 @@ package dev.portolan.dns.plugin.transfer;
 
 import dev.portolan.discovery.Cidr;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
 import dev.portolan.model.net.HostPort;
 
@@ -34,80 +34,80 @@ public final class TransferSetup implements PluginSetup {
     public Optional<Plugin> setUp(SetupInput input) {
         List<TransferRule> rules = new ArrayList<>();
         for (Directive directive : input.directives()) {
-            rules.add(rule(input, directive));
+            rules.add(parseRule(input, directive));
         }
-        if (rules.stream().anyMatch(rule -> !rule.notified().isEmpty())) {
-            input.parts()
-                    .task(() -> input.parts().zoneChanges().follow(new Notifier(rules)::changed));
+        if (rules.stream().anyMatch(rule -> !rule.notifyTargets().isEmpty())) {
+            input.context()
+                    .addTask(() -> input.context().zoneChanges().subscribe(new NotifySender(rules)::onZoneChanged));
         }
         return Optional.of(new TransferPlugin(rules));
     }
 
-    private static TransferRule rule(SetupInput input, Directive directive) {
-        boolean toAll = false;
-        List<Cidr> to = new ArrayList<>();
-        List<InetSocketAddress> notified = new ArrayList<>();
-        Optional<InetAddress> from = Optional.empty();
+    private static TransferRule parseRule(SetupInput input, Directive directive) {
+        boolean allowsAll = false;
+        List<Cidr> allowedNetworks = new ArrayList<>();
+        List<InetSocketAddress> notifyTargets = new ArrayList<>();
+        Optional<InetAddress> notifySource = Optional.empty();
         Optional<TSIG> key = Optional.empty();
         for (Directive line : directive.block()) {
-            switch (line.word()) {
+            switch (line.keyword()) {
                 case "to" -> {
                     if (line.args().isEmpty()) {
                         throw line.wrongArguments();
                     }
-                    for (Token word : line.args()) {
-                        if (word.text().equals("*")) {
-                            toAll = true;
-                        } else if (word.text().contains("/")) {
-                            to.add(network(word, word.text()));
+                    for (CorefileToken token : line.args()) {
+                        if (token.text().equals("*")) {
+                            allowsAll = true;
+                        } else if (token.text().contains("/")) {
+                            allowedNetworks.add(parseNetwork(token, token.text()));
                         } else {
-                            HostPort server = server(word);
-                            to.add(network(word, server.host()));
-                            notified.add(
+                            HostPort server = parseServer(token);
+                            allowedNetworks.add(parseNetwork(token, server.host()));
+                            notifyTargets.add(
                                     new InetSocketAddress(
                                             InetAddress.ofLiteral(server.host()), server.port()));
                         }
                     }
                 }
                 case "source" -> {
-                    if (from.isPresent()) {
-                        throw line.problem("source may be specified only once");
+                    if (notifySource.isPresent()) {
+                        throw line.error("source may be specified only once");
                     }
-                    from = Optional.of(source(line));
+                    notifySource = Optional.of(parseSource(line));
                 }
-                case "key" -> key = Optional.of(TsigKeys.named(input, line));
-                default -> throw directive.unknown(line);
+                case "key" -> key = Optional.of(TsigKeys.parseKeyOption(input, line));
+                default -> throw directive.unknownProperty(line);
             }
         }
-        if (!toAll && to.isEmpty()) {
-            throw directive.problem("'to' is required");
+        if (!allowsAll && allowedNetworks.isEmpty()) {
+            throw directive.error("'to' is required");
         }
         return new TransferRule(
-                input.zonesOrBlock(directive.args()), toAll, to, notified, from, key);
+                input.zonesOrBlock(directive.args()), allowsAll, allowedNetworks, notifyTargets, notifySource, key);
     }
 
-    private static HostPort server(Token word) {
+    private static HostPort parseServer(CorefileToken token) {
         try {
-            return UpstreamAddresses.parse(word.text(), DNS_PORT);
+            return UpstreamAddresses.parse(token.text(), DNS_PORT);
         } catch (IllegalArgumentException e) {
-            throw Words.problem(word, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
     }
 
-    private static Cidr network(Token word, String text) {
+    private static Cidr parseNetwork(CorefileToken token, String text) {
         try {
             return Cidr.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Words.problem(word, String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
     }
 
-    private static InetAddress source(Directive line) {
-        String text = line.onlyWord();
+    private static InetAddress parseSource(Directive line) {
+        String text = line.singleArg();
         try {
             return InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException e) {
-            throw Words.problem(
+            throw DirectiveArguments.error(
                     line.args().getFirst(), "source \"" + text + "\" is not an IP address");
         }
     }

@@ -22,12 +22,12 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     private static final String DEFAULT_ALGORITHM = "hmac-sha256";
-    private static final byte[] NONE = {};
+    private static final byte[] NO_SECRET = {};
 
     /**
  * The Java names of the algorithms in RFC 8945 §6. MD5 is not supported.
  */
-    private static final Map<Name, String> ALGORITHMS =
+    private static final Map<Name, String> JCA_ALGORITHMS =
             Map.of(
                     TSIG.HMAC_SHA1, "HmacSHA1",
                     TSIG.HMAC_SHA224, "HmacSHA224",
@@ -42,18 +42,18 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     /**
  * Resolves another plugin's {@code key NAME [ALGORITHM]} option against the keys of the {@code tsig} plugin.
  */
-    public static TSIG named(SetupInput input, Directive line) {
+    public static TSIG parseKeyOption(SetupInput input, Directive line) {
         if (line.args().isEmpty() || line.args().size() > 2) {
             throw line.wrongArguments();
         }
-        String name = line.words().getFirst();
-        String algorithm = line.args().size() == 2 ? line.words().getLast() : DEFAULT_ALGORITHM;
-        return input.parts()
-                .offered(TsigKeys.class)
+        String name = line.argValues().getFirst();
+        String algorithm = line.args().size() == 2 ? line.argValues().getLast() : DEFAULT_ALGORITHM;
+        return input.context()
+                .shared(TsigKeys.class)
                 .get()
                 .flatMap(keys -> keys.find(name, algorithm))
                 .orElseThrow(() ->
-                        line.problem(
+                        line.error(
                                 "no key \"%s\" for %s in tsig of this server block"
                                         .formatted(name, algorithm)));
     }
@@ -72,15 +72,15 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
  * Returns the key, or empty if the name is unknown or the algorithm is not supported.
  */
     Optional<TSIG> find(Name name, Name algorithm) {
-        byte[] secret = secrets.getOrDefault(DomainName.ofWire(name.toWire()), NONE);
-        String known = ALGORITHMS.getOrDefault(algorithm, "");
-        return secret.length == 0 || known.isEmpty()
+        byte[] secret = secrets.getOrDefault(DomainName.ofWire(name.toWire()), NO_SECRET);
+        String jcaName = JCA_ALGORITHMS.getOrDefault(algorithm, "");
+        return secret.length == 0 || jcaName.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new TSIG(
                                 algorithm,
                                 name,
-                                new SecretKeySpec(secret, known),
+                                new SecretKeySpec(secret, jcaName),
                                 clock.withZone(ZoneOffset.UTC)));
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.tsig;
 
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.ExtendedError;
@@ -30,7 +30,7 @@ final class TsigPlugin implements Plugin {
     }
 
     @Override
-    public Reply serve(Request request, Handler next) {
+    public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         // Internal lookups, such as following a CNAME, need no signature.
         if (request.depth() > 0 || !settings.covers(query.name())) {
@@ -42,14 +42,14 @@ final class TsigPlugin implements Plugin {
                             ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "the query requires a TSIG signature")
                     : next.handle(request);
         }
-        Signature signature = Signature.check(query.signed().get(), keys);
+        TsigSigner signer = TsigSigner.verify(query.signed().get(), keys);
         Reply reply =
-                signature.error() == Rcode.NOERROR
+                signer.error() == Rcode.NOERROR
                         ? next.handle(request)
                         : Reply.failure(
                                 Rcode.NOTAUTH,
                                 name(),
-                                "TSIG verification failed: " + Rcode.TSIGstring(signature.error()));
-        return reply.with(signature);
+                                "TSIG verification failed: " + Rcode.TSIGstring(signer.error()));
+        return reply.with(signer);
     }
 }

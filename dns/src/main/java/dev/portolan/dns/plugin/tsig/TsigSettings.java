@@ -11,11 +11,11 @@ import java.util.Set;
  * The parsed options of a {@code tsig} directive.
  * @param zones the zones whose queries are checked
  * @param keys the secrets by key name
- * @param types the query types that require a signature
- * @param opcodes the opcodes that require a signature
+ * @param requiredTypes the query types that require a signature
+ * @param requiredOpcodes the opcodes that require a signature
  */
 record TsigSettings(
-        List<DomainName> zones, Map<DomainName, byte[]> keys, Required types, Required opcodes) {
+        List<DomainName> zones, Map<DomainName, byte[]> keys, CodeSet requiredTypes, CodeSet requiredOpcodes) {
     TsigSettings {
         zones = List.copyOf(zones);
         keys = Map.copyOf(keys);
@@ -24,16 +24,16 @@ record TsigSettings(
     /**
  * A set of query types or opcodes, which may be the set of all values.
  */
-    record Required(boolean all, Set<Integer> some) {
-        static final Required ALL = new Required(true, Set.of());
-        static final Required NONE = new Required(false, Set.of());
+    record CodeSet(boolean all, Set<Integer> codes) {
+        static final CodeSet ALL = new CodeSet(true, Set.of());
+        static final CodeSet NONE = new CodeSet(false, Set.of());
 
-        Required {
-            some = Set.copyOf(some);
+        CodeSet {
+            codes = Set.copyOf(codes);
         }
 
-        boolean has(int number) {
-            return all || some.contains(number);
+        boolean contains(int code) {
+            return all || codes.contains(code);
         }
     }
 
@@ -47,6 +47,6 @@ record TsigSettings(
     }
 
     boolean mustBeSigned(Query query) {
-        return types.has(query.type()) || opcodes.has(query.opcode());
+        return requiredTypes.contains(query.type()) || requiredOpcodes.contains(query.opcode());
     }
 }

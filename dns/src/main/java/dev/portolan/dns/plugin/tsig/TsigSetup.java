@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.tsig;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.Words;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import org.slf4j.Logger;
@@ -39,45 +39,45 @@ public final class TsigSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Map<DomainName, byte[]> keys = new HashMap<>();
-        TsigSettings.Required types = TsigSettings.Required.NONE;
-        TsigSettings.Required opcodes = TsigSettings.Required.NONE;
+        TsigSettings.CodeSet types = TsigSettings.CodeSet.NONE;
+        TsigSettings.CodeSet opcodes = TsigSettings.CodeSet.NONE;
         List<DomainName> zones = List.of();
         for (Directive directive : input.directives()) {
             zones = input.zonesOrBlock(directive.args());
             for (Directive line : directive.block()) {
-                switch (line.word()) {
+                switch (line.keyword()) {
                     case "secret" -> {
                         if (line.args().size() != 2) {
                             throw line.wrongArguments();
                         }
-                        add(keys, line, line.words().get(0), line.words().get(1));
+                        addKey(keys, line, line.argValues().get(0), line.argValues().get(1));
                     }
-                    case "secrets" -> readFile(keys, line, input);
-                    case "require" -> types = required(line, text -> Type.value(text, false));
-                    case "require_opcode" -> opcodes = required(line, Opcode::value);
-                    default -> throw directive.unknown(line);
+                    case "secrets" -> readKeyFile(keys, line, input);
+                    case "require" -> types = parseCodeSet(line, text -> Type.value(text, false));
+                    case "require_opcode" -> opcodes = parseCodeSet(line, Opcode::value);
+                    default -> throw directive.unknownProperty(line);
                 }
             }
         }
         var settings = new TsigSettings(zones, keys, types, opcodes);
-        input.parts().offer(TsigKeys.class, new TsigKeys(keys, input.services().clock()));
+        input.context().share(TsigKeys.class, new TsigKeys(keys, input.services().clock()));
         return Optional.of(new TsigPlugin(settings, input.services().clock()));
     }
 
-    private static void readFile(Map<DomainName, byte[]> keys, Directive line, SetupInput input) {
-        String file = line.onlyWord();
+    private static void readKeyFile(Map<DomainName, byte[]> keys, Directive line, SetupInput input) {
+        String file = line.singleArg();
         try {
-            KeyFile.read(Files.readString(input.path(file)))
-                    .forEach((name, secret) -> add(keys, line, name, secret));
+            TsigKeyFileParser.parse(Files.readString(input.resolvePath(file)))
+                    .forEach((name, secret) -> addKey(keys, line, name, secret));
         } catch (IOException | IllegalArgumentException e) {
-            throw line.problem(file + ": " + e.getMessage());
+            throw line.error(file + ": " + e.getMessage());
         }
     }
 
     /**
  * Adds a key. CoreDNS accepts any text as a secret, so invalid Base64 is logged and skipped instead of rejected.
  */
-    private static void add(
+    private static void addKey(
             Map<DomainName, byte[]> keys, Directive line, String name, String secret) {
         try {
             keys.put(DomainName.parse(name), Base64.getDecoder().decode(secret));
@@ -90,29 +90,29 @@ public final class TsigSetup implements PluginSetup {
         }
     }
 
-    private static TsigSettings.Required required(Directive line, ToIntFunction<String> numbers) {
+    private static TsigSettings.CodeSet parseCodeSet(Directive line, ToIntFunction<String> toCode) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
         }
-        Set<Integer> some = new HashSet<>();
-        for (Token word : line.args()) {
-            switch (word.text().toLowerCase(Locale.ROOT)) {
+        Set<Integer> codes = new HashSet<>();
+        for (CorefileToken token : line.args()) {
+            switch (token.text().toLowerCase(Locale.ROOT)) {
                 case "all" -> {
-                    return TsigSettings.Required.ALL;
+                    return TsigSettings.CodeSet.ALL;
                 }
                 case "none" -> {
-                    return TsigSettings.Required.NONE;
+                    return TsigSettings.CodeSet.NONE;
                 }
                 default -> {
-                    int number = numbers.applyAsInt(word.text().toUpperCase(Locale.ROOT));
-                    if (number < 0) {
-                        throw Words.problem(
-                                word, "unknown " + line.word() + " \"" + word.text() + "\"");
+                    int code = toCode.applyAsInt(token.text().toUpperCase(Locale.ROOT));
+                    if (code < 0) {
+                        throw DirectiveArguments.error(
+                                token, "unknown " + line.keyword() + " \"" + token.text() + "\"");
                     }
-                    some.add(number);
+                    codes.add(code);
                 }
             }
         }
-        return new TsigSettings.Required(false, some);
+        return new TsigSettings.CodeSet(false, codes);
     }
 }

@@ -7,12 +7,12 @@ import dev.portolan.dns.plugin.Request;
  * Publishes the name of the matching view as the query metadata {@code view/name}. {@link ViewSetup} registers the filter itself.
  */
 final class ViewPlugin implements Plugin {
-    private static final String LABEL = "view/name";
+    private static final String METADATA_LABEL = "view/name";
 
-    private final String view;
+    private final String viewName;
 
-    ViewPlugin(String view) {
-        this.view = view;
+    ViewPlugin(String viewName) {
+        this.viewName = viewName;
     }
 
     @Override
@@ -21,12 +21,12 @@ final class ViewPlugin implements Plugin {
     }
 
     @Override
-    public long version() {
+    public long cacheVersion() {
         return 0;
     }
 
     @Override
-    public void describe(Request request) {
-        request.metadata().put(LABEL, () -> view);
+    public void addMetadata(Request request) {
+        request.metadata().put(METADATA_LABEL, () -> viewName);
     }
 }

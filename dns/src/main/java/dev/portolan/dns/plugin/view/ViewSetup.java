@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.view;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.expression.Expression;
+import dev.portolan.dns.expression.CompiledExpression;
 import dev.portolan.dns.expression.ExpressionException;
-import dev.portolan.dns.expression.QueryVocabulary;
-import dev.portolan.dns.expression.Vocabulary;
+import dev.portolan.dns.expression.QueryFunctions;
+import dev.portolan.dns.expression.ExpressionEnvironment;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.Request;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  * Parses the Corefile directive {@code view NAME { expr EXPRESSION }}, which restricts a server block to matching queries.
  */
 public final class ViewSetup implements PluginSetup {
-    private static final Vocabulary<Request> VOCABULARY = QueryVocabulary.of(Function.identity());
+    private static final ExpressionEnvironment<Request> ENVIRONMENT = QueryFunctions.environment(Function.identity());
 
     @Override
     public String name() {
@@ -28,34 +28,34 @@ public final class ViewSetup implements PluginSetup {
 
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
-        Directive directive = input.only();
-        String view = directive.onlyWord();
-        List<Expression<Request>> conditions = new ArrayList<>();
+        Directive directive = input.singleDirective();
+        String viewName = directive.singleArg();
+        List<CompiledExpression<Request>> conditions = new ArrayList<>();
         for (Directive line : directive.block()) {
-            if (!line.word().equals("expr")) {
-                throw directive.unknown(line);
+            if (!line.keyword().equals("expr")) {
+                throw directive.unknownProperty(line);
             }
-            conditions.add(condition(line));
+            conditions.add(compileCondition(line));
         }
-        List<Expression<Request>> all = List.copyOf(conditions);
-        input.parts().view(request -> wants(all, request));
-        return Optional.of(new ViewPlugin(view));
+        List<CompiledExpression<Request>> filter = List.copyOf(conditions);
+        input.context().setViewFilter(request -> allMatch(filter, request));
+        return Optional.of(new ViewPlugin(viewName));
     }
 
-    private static Expression<Request> condition(Directive line) {
+    private static CompiledExpression<Request> compileCondition(Directive line) {
         try {
-            return Expression.compile(String.join(" ", line.words()), VOCABULARY);
+            return CompiledExpression.compile(String.join(" ", line.argValues()), ENVIRONMENT);
         } catch (ExpressionException e) {
-            throw line.problem(String.valueOf(e.getMessage()));
+            throw line.error(String.valueOf(e.getMessage()));
         }
     }
 
     /**
  * Evaluates the conditions. Runs for every query that could be routed to this server block.
  */
-    private static boolean wants(List<Expression<Request>> conditions, Request request) {
-        for (Expression<Request> condition : conditions) {
-            if (!condition.holds(request)) {
+    private static boolean allMatch(List<CompiledExpression<Request>> conditions, Request request) {
+        for (CompiledExpression<Request> condition : conditions) {
+            if (!condition.isTrue(request)) {
                 return false;
             }
         }

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.ZoneChanges;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.ZoneChangeNotifier;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -32,10 +32,10 @@ import java.util.regex.Pattern;
 class AutoPluginTest {
     private static final String ZONE = "@ 60 SOA ns hostmaster 1 2 3 4 5\nwww 60 A 192.0.2.1\n";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     static List<JsonNode> cases() {
-        return Cases.select("dns-cases.json", json -> json.path("kind").asText().equals("auto"));
+        return ConformanceCases.select("dns-cases.json", json -> json.path("kind").asText().equals("auto"));
     }
 
     /**
@@ -43,16 +43,16 @@ class AutoPluginTest {
  */
     @ParameterizedTest
     @MethodSource("cases")
-    @EnabledIf("dev.portolan.dns.conformance.Cases#present")
-    void answersWhereItsZonesAndThoseOfTheFolderMeet(JsonNode json) throws IOException {
+    @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
+    void answersOnlyNamesCoveredByBothDirectiveAndZoneFile(JsonNode json) throws IOException {
         JsonNode fields = json.path("fields");
         for (JsonNode name : fields.path("names")) {
-            Files.writeString(folder.resolve("db." + name.asText()), ZONE);
+            Files.writeString(directory.resolve("db." + name.asText()), ZONE);
         }
         List<String> origins = new ArrayList<>();
         fields.path("origins").forEach(origin -> origins.add(origin.asText()));
 
-        Reply reply = ask(plugin(folder(), origins), fields.path("qname").asText());
+        Reply reply = resolve(plugin(scanDirectory(), origins), fields.path("qname").asText());
 
         if (fields.path("hasZone").asBoolean()) {
             assertThat(reply.source()).isEqualTo("auto");
@@ -66,20 +66,20 @@ class AutoPluginTest {
     }
 
     @Test
-    void takesUpNewFilesAndForgetsThoseThatAreGone() throws IOException {
-        ZoneFolder zones = folder();
+    void rescanLoadsNewFilesAndDropsDeletedOnes() throws IOException {
+        ZoneDirectory zones = scanDirectory();
         AutoPlugin plugin = plugin(zones, List.of("."));
-        assertThat(ask(plugin, "www.example.org.").code()).isEqualTo(ResponseCode.REFUSED);
+        assertThat(resolve(plugin, "www.example.org.").code()).isEqualTo(ResponseCode.REFUSED);
 
-        Path file = folder.resolve("more").resolve("db.example.org");
+        Path file = directory.resolve("more").resolve("db.example.org");
         Files.createDirectory(file.getParent());
         Files.writeString(file, ZONE);
-        zones.look();
-        assertThat(ask(plugin, "www.example.org.").answers()).hasSize(1);
+        zones.rescan();
+        assertThat(resolve(plugin, "www.example.org.").answers()).hasSize(1);
 
         Files.delete(file);
-        zones.look();
-        assertThat(ask(plugin, "www.example.org.").code()).isEqualTo(ResponseCode.REFUSED);
+        zones.rescan();
+        assertThat(resolve(plugin, "www.example.org.").code()).isEqualTo(ResponseCode.REFUSED);
     }
 
     @ParameterizedTest
@@ -90,33 +90,33 @@ class AutoPluginTest {
         "(\\w+)-(\\w+)\\.db, {2}.{1},         org-example.db,      example.org.",
         "db\\.(.*),          {1},             db.a..b,             ''",
     })
-    void aFilesNameSaysWhichZoneItHas(String pattern, String origin, String file, String zone) {
+    void derivesOriginFromFileName(String pattern, String origin, String file, String zone) {
         assertThat(
-                        new ZoneFileNames(Pattern.compile(pattern), origin)
+                        new ZoneFilePattern(Pattern.compile(pattern), origin)
                                 .zoneOf(file)
                                 .map(DomainName::toString)
                                 .orElse(""))
                 .isEqualTo(zone);
     }
 
-    private ZoneFolder folder() {
-        var zones = new ZoneFolder(folder, ZoneFileNames.DEFAULT, new ZoneChanges());
-        zones.look();
+    private ZoneDirectory scanDirectory() {
+        var zones = new ZoneDirectory(directory, ZoneFilePattern.DEFAULT, new ZoneChangeNotifier());
+        zones.rescan();
         return zones;
     }
 
-    private static AutoPlugin plugin(ZoneFolder zones, List<String> origins) {
+    private static AutoPlugin plugin(ZoneDirectory zones, List<String> origins) {
         return new AutoPlugin(
                 List.of(
-                        new AutoPlugin.Served(
+                        new AutoPlugin.ServedDirectory(
                                 origins.stream().map(DomainName::parse).toList(),
                                 zones,
-                                new ZoneReplies("auto", List.of(), Rules.COREDNS))));
+                                new ZoneResponder("auto", List.of(), AnswerRules.COREDNS))));
     }
 
-    private static Reply ask(AutoPlugin plugin, String name) {
+    private static Reply resolve(AutoPlugin plugin, String name) {
         return plugin.serve(
-                Requests.of(Query.of(DomainName.parse(name), RecordType.A)),
+                DnsTestRequests.of(Query.of(DomainName.parse(name), RecordType.A)),
                 request -> Reply.failure(ResponseCode.SERVFAIL, "next", ""));
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.fixture.Chain;
+import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -37,61 +37,61 @@ import java.util.stream.Stream;
  */
 class AutopathConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
-    private static final Set<DomainName> THERE =
+    private static final Set<DomainName> EXISTING_NAMES =
             Set.of(DomainName.parse("b.com."), DomainName.parse("a.example.com."));
 
-    @TempDir Path folder;
-    private final List<DomainName> tried = new ArrayList<>();
+    @TempDir Path directory;
+    private final List<DomainName> queriedNames = new ArrayList<>();
 
-    static Stream<Case> answers() {
+    static Stream<Case> answerCases() {
         return cases(json -> json.path("fixture").asText().equals("autopath"));
     }
 
-    static Stream<Case> names() {
+    static Stream<Case> triggerCases() {
         return cases(json ->
                 json.path("kind").asText().equals("autopath") && json.path("fields").has("b"));
     }
 
-    private static Stream<Case> cases(java.util.function.Predicate<JsonNode> which) {
-        return Cases.present()
-                ? Cases.select("dns-cases.json", which).stream().map(Case::new)
+    private static Stream<Case> cases(java.util.function.Predicate<JsonNode> filter) {
+        return ConformanceCases.present()
+                ? ConformanceCases.select("dns-cases.json", filter).stream().map(Case::new)
                 : Stream.empty();
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("answers")
-    void answersWithTheFirstNameThatExists(Case given) throws IOException {
+    @MethodSource("answerCases")
+    void answersWithTheFirstNameThatExists(Case testCase) throws IOException {
         Query query =
                 Query.of(
-                        DomainName.parse(given.json().path("qname").asText()),
-                        Type.value(given.json().path("qtype").asText()));
+                        DomainName.parse(testCase.json().path("qname").asText()),
+                        Type.value(testCase.json().path("qtype").asText()));
 
-        Reply reply = chain("example.org example.com com").ask(query);
+        Reply reply = chain("example.org example.com com").query(query);
 
-        ExpectedAnswer.of(given.json()).check(query, reply);
+        ExpectedAnswer.of(testCase.json()).check(query, reply);
         PASSED.incrementAndGet();
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("names")
-    void completesNamesBelowTheFirstZone(Case given) throws IOException {
-        DomainName name = DomainName.parse(given.json().path("qname").asText());
+    @MethodSource("triggerCases")
+    void searchesOnlyForNamesInFirstSearchDomain(Case testCase) throws IOException {
+        DomainName name = DomainName.parse(testCase.json().path("qname").asText());
 
-        chain("default.svc.cluster.local").ask(Query.of(name, RecordType.A));
+        chain("default.svc.cluster.local").query(Query.of(name, RecordType.A));
 
-        assertThat(tried.size() > 1).isEqualTo(given.json().at("/fields/b").asBoolean());
+        assertThat(queriedNames.size() > 1).isEqualTo(testCase.json().at("/fields/b").asBoolean());
         PASSED.incrementAndGet();
     }
 
     @Test
-    void givesTheFirstReplyWhenNothingIsFound() throws IOException {
+    void returnsOriginalResponseWhenSearchFails() throws IOException {
         DomainName name = DomainName.parse("nowhere.example.org.");
 
-        Reply reply = chain("example.org example.com").ask(Query.of(name, RecordType.A));
+        Reply reply = chain("example.org example.com").query(Query.of(name, RecordType.A));
 
         assertThat(reply.code()).isEqualTo(ResponseCode.NXDOMAIN);
         assertThat(reply.answers()).isEmpty();
-        assertThat(tried)
+        assertThat(queriedNames)
                 .containsExactly(
                         name,
                         DomainName.parse("nowhere.example.com."),
@@ -102,10 +102,10 @@ class AutopathConformanceTest {
  * Without this check, a client could reach a blocked name through the search path (case dns-00952).
  */
     @Test
-    void namesThatAreTriedAreHeldAgainstAcl() throws IOException {
-        Path resolvConf = resolvConf("public.example com");
-        Chain chain =
-                Chain.of(
+    void aclAppliesToExpandedNames() throws IOException {
+        Path resolvConf = writeResolvConf("public.example com");
+        TestPluginChain chain =
+                TestPluginChain.of(
                         """
                         . {
                             autopath %s
@@ -118,25 +118,25 @@ class AutopathConformanceTest {
                         KubernetesSource.NONE,
                         this::answer);
 
-        Reply reply = chain.ask(Query.of(DomainName.parse("b.public.example."), RecordType.A));
+        Reply reply = chain.query(Query.of(DomainName.parse("b.public.example."), RecordType.A));
 
         assertThat(reply.code()).isEqualTo(ResponseCode.REFUSED);
-        assertThat(tried).doesNotContain(DomainName.parse("b.com."));
+        assertThat(queriedNames).doesNotContain(DomainName.parse("b.com."));
     }
 
-    private Chain chain(String search) throws IOException {
-        return Chain.of(
-                ". {\nautopath " + resolvConf(search) + "\n}", KubernetesSource.NONE, this::answer);
+    private TestPluginChain chain(String searchDomains) throws IOException {
+        return TestPluginChain.of(
+                ". {\nautopath " + writeResolvConf(searchDomains) + "\n}", KubernetesSource.NONE, this::answer);
     }
 
-    private Path resolvConf(String search) throws IOException {
-        return Files.writeString(folder.resolve("resolv.conf"), "search " + search);
+    private Path writeResolvConf(String searchDomains) throws IOException {
+        return Files.writeString(directory.resolve("resolv.conf"), "search " + searchDomains);
     }
 
     private Reply answer(Request request) {
         DomainName name = request.query().name();
-        tried.add(name);
-        return THERE.contains(name)
+        queriedNames.add(name);
+        return EXISTING_NAMES.contains(name)
                 ? Reply.answer(
                         "test",
                         List.of(ResourceRecord.address(name, 3600, new byte[] {127, 0, 0, 53})),
@@ -146,7 +146,7 @@ class AutopathConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("dns-autopath", PASSED.get(), 0);
+        ConformanceCases.report("dns-autopath", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
@@ -40,9 +40,9 @@ import java.util.stream.Stream;
 /**
  * Checks cacheability, TTLs and stale serving against the test tables of CoreDNS's {@code cache} plugin.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class CacheConformanceTest {
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("cache-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("cache-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Instant TABLE_TIME = Instant.parse("2017-04-21T09:51:21Z");
     private static final String TABLE_SETTINGS =
@@ -56,7 +56,7 @@ class CacheConformanceTest {
     /**
  * The table rows whose response must not be cached, with the reason. The extracted cases lack this information.
  */
-    private static final Map<Integer, String> NOT_KEPT =
+    private static final Map<Integer, String> UNCACHED_ROWS =
             Map.of(
                     2, "truncated",
                     7, "an expired signature",
@@ -65,125 +65,125 @@ class CacheConformanceTest {
                     15, "CNAME chain without the queried type",
                     25, "conflicting CNAMEs");
 
-    static Stream<Case> messages() {
+    static Stream<Case> messageCases() {
         return select("cache-message");
     }
 
-    static Stream<Case> times() {
+    static Stream<Case> expiryCases() {
         return select("cache");
     }
 
-    private static Stream<Case> select(String kind) {
-        return Cases.select("dns-cases.json", node -> node.path("kind").asText().equals(kind))
+    private static Stream<Case> select(String caseKind) {
+        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals(caseKind))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("messages")
-    void keepsWhatCoreDnsKeeps(Case given) {
-        JsonNode json = given.json();
-        var cache = new ConfiguredCache(TABLE_SETTINGS, TABLE_TIME, query -> message(json));
+    @MethodSource("messageCases")
+    void cachesSameResponsesAsCoreDns(Case testCase) {
+        JsonNode json = testCase.json();
+        var cache = new CachePluginFixture(TABLE_SETTINGS, TABLE_TIME, query -> message(json));
         Query query = query(json);
-        boolean otherQuestion = given.source().contains(".query@");
-        cache.ask(otherQuestion ? Query.of(query.name(), RecordType.A) : query);
+        boolean isKeyCase = testCase.source().contains(".query@");
+        cache.resolve(isKeyCase ? Query.of(query.name(), RecordType.A) : query);
 
-        Reply second = cache.ask(query);
+        Reply second = cache.resolve(query);
 
-        boolean kept =
-                otherQuestion ? query.equals(Query.of(query.name(), RecordType.A)) : given.isKept();
-        assertThat(cache.asked()).isEqualTo(kept ? 1 : 2);
-        if (kept) {
+        boolean cached =
+                isKeyCase ? query.equals(Query.of(query.name(), RecordType.A)) : testCase.isCached();
+        assertThat(cache.upstreamQueries()).isEqualTo(cached ? 1 : 2);
+        if (cached) {
             assertThat(second.source()).isEqualTo("cache");
         }
-        if (given.source().contains(".out@")) {
+        if (testCase.source().contains(".out@")) {
             ExpectedAnswer.of(json).check(query, second);
         }
         PASSED.incrementAndGet();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("times")
-    void countsTimeAsCoreDnsDoes(Case given) {
-        JsonNode fields = given.json().path("fields");
-        Matcher table = Pattern.compile(":Test(\\w+)#").matcher(given.source());
+    @MethodSource("expiryCases")
+    void expiresEntriesLikeCoreDns(Case testCase) {
+        JsonNode fields = testCase.json().path("fields");
+        Matcher table = Pattern.compile(":Test(\\w+)#").matcher(testCase.source());
         assertThat(table.find()).isTrue();
         switch (table.group(1)) {
-            case "ServeFromStaleCache" -> servesStale(fields);
-            case "ServeFromStaleCacheResponseTTL" -> servesStaleWithTtl(fields);
-            case "ServeFromStaleCacheFetchVerify" -> verifies(fields);
-            case "ComputeTTL" -> bounds(fields);
-            case "CacheKeepTTL" -> keepsTtl(fields);
-            default -> throw new AssertionError("unknown test table: " + given.source());
+            case "ServeFromStaleCache" -> checkServeStale(fields);
+            case "ServeFromStaleCacheResponseTTL" -> checkStaleTtl(fields);
+            case "ServeFromStaleCacheFetchVerify" -> checkVerifyMode(fields);
+            case "ComputeTTL" -> checkTtlClamping(fields);
+            case "CacheKeepTTL" -> checkKeepTtl(fields);
+            default -> throw new AssertionError("unknown test table: " + testCase.source());
         }
         PASSED.incrementAndGet();
     }
 
-    private static void servesStale(JsonNode fields) {
-        var cache = primed("serve_stale 1h", ResponseCode.NOERROR, 60);
+    private static void checkServeStale(JsonNode fields) {
+        var cache = primedCache("serve_stale 1h", ResponseCode.NOERROR, 60);
         cache.advance(Duration.ofMinutes(fields.path("futureMinutes").asInt()));
 
-        int code = cache.ask(fields.path("name").asText()).code();
+        int code = cache.resolve(fields.path("name").asText()).code();
 
         boolean fromCache = fields.path("expectedResult").asInt() == 0;
         assertThat(code).isEqualTo(fromCache ? ResponseCode.NOERROR : ResponseCode.SERVFAIL);
     }
 
-    private static void servesStaleWithTtl(JsonNode fields) {
+    private static void checkStaleTtl(JsonNode fields) {
         int code =
                 fields.path("primeRcode").asText().endsWith("NameError")
                         ? ResponseCode.NXDOMAIN
                         : ResponseCode.NOERROR;
-        var cache = primed(fields.path("config").asText(), code, 60);
-        cache.advance(duration(fields.path("advance").asText()));
+        var cache = primedCache(fields.path("config").asText(), code, 60);
+        cache.advance(parseGoDuration(fields.path("advance").asText()));
 
-        Reply reply = cache.ask("cached.org.");
+        Reply reply = cache.resolve("cached.org.");
 
         assertThat(reply.code()).isEqualTo(code);
-        assertThat(reply.all())
+        assertThat(reply.allRecords())
                 .extracting(ResourceRecord::ttl)
                 .containsExactly(fields.path("expectedTTL").asLong());
     }
 
-    private static void verifies(JsonNode fields) {
-        var cache = primed("serve_stale 1h verify", ResponseCode.NOERROR, 120);
+    private static void checkVerifyMode(JsonNode fields) {
+        var cache = primedCache("serve_stale 1h verify", ResponseCode.NOERROR, 120);
         cache.advance(Duration.ofMinutes(fields.path("futureMinutes").asInt()));
         long ttl = fields.path("upstreamTtl").asLong();
         cache.answerWith(
-                switch (code(fields.path("upstreamRCode").asText())) {
-                    case ResponseCode.NOERROR -> ConfiguredCache.address(ttl);
+                switch (parseGoRcode(fields.path("upstreamRCode").asText())) {
+                    case ResponseCode.NOERROR -> CachePluginFixture.address(ttl);
                     case ResponseCode.NXDOMAIN ->
-                            ConfiguredCache.nothing(ResponseCode.NXDOMAIN, ttl);
-                    default -> ConfiguredCache.failure();
+                            CachePluginFixture.negative(ResponseCode.NXDOMAIN, ttl);
+                    default -> CachePluginFixture.servfail();
                 });
 
-        Reply reply = cache.ask(fields.path("name").asText());
+        Reply reply = cache.resolve(fields.path("name").asText());
 
-        assertThat(reply.code()).isEqualTo(code(fields.path("expectedRCode").asText()));
-        assertThat(reply.all())
+        assertThat(reply.code()).isEqualTo(parseGoRcode(fields.path("expectedRCode").asText()));
+        assertThat(reply.allRecords())
                 .extracting(ResourceRecord::ttl)
                 .containsOnly(fields.path("expectedTtl").asLong());
     }
 
-    private static void bounds(JsonNode fields) {
-        var kind =
-                new CacheSettings.Kind(
+    private static void checkTtlClamping(JsonNode fields) {
+        var retention =
+                new CacheSettings.Retention(
                         1024,
-                        duration(fields.path("maxTTL").asText()).toSeconds(),
-                        duration(fields.path("minTTL").asText()).toSeconds(),
+                        parseGoDuration(fields.path("maxTTL").asText()).toSeconds(),
+                        parseGoDuration(fields.path("minTTL").asText()).toSeconds(),
                         List.of());
 
-        assertThat(kind.bounded(duration(fields.path("msgTTL").asText()).toSeconds()))
-                .isEqualTo(duration(fields.path("expectedTTL").asText()).toSeconds());
+        assertThat(retention.clampTtl(parseGoDuration(fields.path("msgTTL").asText()).toSeconds()))
+                .isEqualTo(parseGoDuration(fields.path("expectedTTL").asText()).toSeconds());
     }
 
-    private static void keepsTtl(JsonNode fields) {
-        var cache = new ConfiguredCache("keepttl", TABLE_TIME, ConfiguredCache.address(60));
-        cache.ask("cached.org.");
+    private static void checkKeepTtl(JsonNode fields) {
+        var cache = new CachePluginFixture("keepttl", TABLE_TIME, CachePluginFixture.address(60));
+        cache.resolve("cached.org.");
         cache.advance(Duration.ofSeconds(fields.path("futureSeconds").asInt()));
 
-        assertThat(cache.ask(fields.path("name").asText()).answers())
+        assertThat(cache.resolve(fields.path("name").asText()).answers())
                 .extracting(ResourceRecord::ttl)
                 .containsExactly(60L);
     }
@@ -191,27 +191,27 @@ class CacheConformanceTest {
     /**
  * Returns a cache that holds one entry and whose upstream now answers SERVFAIL.
  */
-    private static ConfiguredCache primed(String settings, int code, long ttl) {
+    private static CachePluginFixture primedCache(String settings, int code, long ttl) {
         Function<Query, Reply> first =
                 code == ResponseCode.NOERROR
-                        ? ConfiguredCache.address(ttl)
-                        : ConfiguredCache.nothing(code, ttl);
-        var cache = new ConfiguredCache(settings, TABLE_TIME, first);
-        cache.ask("cached.org.");
-        cache.answerWith(ConfiguredCache.failure());
+                        ? CachePluginFixture.address(ttl)
+                        : CachePluginFixture.negative(code, ttl);
+        var cache = new CachePluginFixture(settings, TABLE_TIME, first);
+        cache.resolve("cached.org.");
+        cache.answerWith(CachePluginFixture.servfail());
         return cache;
     }
 
     /**
  * Parses a Go expression such as {@code $2 * time.Minute}.
  */
-    private static Duration duration(String text) {
+    private static Duration parseGoDuration(String text) {
         String[] parts = text.replace("$", "").split(" \\* ");
         return Duration.ofSeconds(
                 Long.parseLong(parts[0]) * (parts[1].equals("time.Minute") ? 60 : 1));
     }
 
-    private static int code(String name) {
+    private static int parseGoRcode(String name) {
         return switch (name.substring("dns.Rcode".length())) {
             case "Success" -> ResponseCode.NOERROR;
             case "NameError" -> ResponseCode.NXDOMAIN;
@@ -231,15 +231,15 @@ class CacheConformanceTest {
                 flags.path("do").asBoolean()
                         ? Optional.of(new Query.Edns(4096, 0, true, List.of()))
                         : Optional.empty();
-        return query.with(edns).with(Flags.CHECKING_DISABLED, flags.path("cd").asBoolean());
+        return query.withEdns(edns).withFlag(HeaderFlags.CHECKING_DISABLED, flags.path("cd").asBoolean());
     }
 
     private static Reply message(JsonNode json) {
         JsonNode flags = json.path("flags");
-        return Reply.bare(Rcode.value(json.path("rcode").asText()), 0, "test", "")
-                .with(Flags.AUTHORITATIVE, flags.path("aa").asBoolean())
-                .with(Flags.RECURSION_AVAILABLE, flags.path("ra").asBoolean())
-                .with(Flags.TRUNCATED, flags.path("tc").asBoolean())
+        return Reply.empty(Rcode.value(json.path("rcode").asText()), 0, "test", "")
+                .withFlag(HeaderFlags.AUTHORITATIVE, flags.path("aa").asBoolean())
+                .withFlag(HeaderFlags.RECURSION_AVAILABLE, flags.path("ra").asBoolean())
+                .withFlag(HeaderFlags.TRUNCATED, flags.path("tc").asBoolean())
                 .withSections(
                         records(json.path("answer")),
                         records(json.path("ns")),
@@ -269,7 +269,7 @@ class CacheConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("dns-cache", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("dns-cache", PASSED.get(), EXCLUDED.size());
     }
 
     record Case(JsonNode json) {
@@ -277,9 +277,9 @@ class CacheConformanceTest {
             return json.path("source").asText();
         }
 
-        boolean isKept() {
+        boolean isCached() {
             Matcher row = Pattern.compile("cacheTestCases#(\\d+)").matcher(source());
-            return !row.find() || !NOT_KEPT.containsKey(Integer.parseInt(row.group(1)));
+            return !row.find() || !UNCACHED_ROWS.containsKey(Integer.parseInt(row.group(1)));
         }
 
         @Override

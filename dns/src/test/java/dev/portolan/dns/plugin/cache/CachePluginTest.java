@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -25,36 +25,36 @@ class CachePluginTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private Instant now = Instant.EPOCH;
-    private int asked;
-    private Reply upstream = positive(60);
+    private int upstreamQueries;
+    private Reply upstreamResponse = positive(60);
 
     private final CachePlugin cache =
             new CachePlugin(
                     new CacheSettings(
                             List.of(DomainName.ROOT),
-                            new CacheSettings.Kind(1024, 3600, 5, List.of()),
-                            new CacheSettings.Kind(1024, 1800, 5, List.of()),
+                            new CacheSettings.Retention(1024, 3600, 5, List.of()),
+                            new CacheSettings.Retention(1024, 1800, 5, List.of()),
                             Duration.ofSeconds(5),
                             false,
-                            CacheSettings.Prefetch.NEVER,
-                            CacheSettings.Stale.NEVER),
+                            CacheSettings.Prefetch.DISABLED,
+                            CacheSettings.ServeStale.DISABLED),
                     () -> now,
                     registry,
                     "");
-    private final Handler next =
+    private final QueryHandler next =
             request -> {
-                asked++;
-                return upstream;
+                upstreamQueries++;
+                return upstreamResponse;
             };
 
     @Test
-    void answersFromTheCacheWithWhatIsLeftOfTheTtl() {
-        ask(NAME);
+    void cacheHitHasRemainingTtl() {
+        resolve(NAME);
         now = now.plusSeconds(20);
 
-        Reply reply = ask(NAME);
+        Reply reply = resolve(NAME);
 
-        assertThat(asked).isEqualTo(1);
+        assertThat(upstreamQueries).isEqualTo(1);
         assertThat(reply.answers()).extracting(ResourceRecord::ttl).containsExactly(40L);
         assertThat(
                         registry.counter(
@@ -72,63 +72,63 @@ class CachePluginTest {
     }
 
     @Test
-    void asksAgainWhenTheTtlIsOver() {
-        ask(NAME);
+    void queriesUpstreamAgainAfterExpiry() {
+        resolve(NAME);
         now = now.plusSeconds(60);
 
-        ask(NAME);
+        resolve(NAME);
 
-        assertThat(asked).isEqualTo(2);
+        assertThat(upstreamQueries).isEqualTo(2);
     }
 
     @Test
-    void theCaseOfTheQuestionIsThatOfTheAnswer() {
-        ask(NAME);
+    void cacheHitPreservesCaseOfQueryName() {
+        resolve(NAME);
 
-        Reply reply = ask(DomainName.parse("WWW.Example.ORG."));
+        Reply reply = resolve(DomainName.parse("WWW.Example.ORG."));
 
-        assertThat(asked).isEqualTo(1);
+        assertThat(upstreamQueries).isEqualTo(1);
         assertThat(reply.answers().getFirst().owner().toString()).isEqualTo("WWW.Example.ORG.");
     }
 
     @Test
-    void negativeAnswersAreKeptForTheMinimumOfTheSoa() {
+    void cachesNegativeResponseForSoaMinimum() {
         var soa = ResourceRecord.soa(ZONE, 300, ZONE, ZONE, 1, 30);
-        upstream = Reply.negative("test", ResponseCode.NXDOMAIN, soa);
-        ask(NAME);
+        upstreamResponse = Reply.negative("test", ResponseCode.NXDOMAIN, soa);
+        resolve(NAME);
         now = now.plusSeconds(29);
-        assertThat(ask(NAME).code()).isEqualTo(ResponseCode.NXDOMAIN);
-        assertThat(asked).isEqualTo(1);
+        assertThat(resolve(NAME).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(upstreamQueries).isEqualTo(1);
 
         now = now.plusSeconds(1);
-        ask(NAME);
-        assertThat(asked).isEqualTo(2);
+        resolve(NAME);
+        assertThat(upstreamQueries).isEqualTo(2);
     }
 
     @Test
-    void failuresAreKeptForFiveSeconds() {
-        upstream = Reply.failure(ResponseCode.SERVFAIL, "test", "down");
-        ask(NAME);
+    void cachesServfailForFiveSeconds() {
+        upstreamResponse = Reply.failure(ResponseCode.SERVFAIL, "test", "down");
+        resolve(NAME);
         now = now.plusSeconds(4);
-        ask(NAME);
-        assertThat(asked).isEqualTo(1);
+        resolve(NAME);
+        assertThat(upstreamQueries).isEqualTo(1);
 
         now = now.plusSeconds(1);
-        ask(NAME);
-        assertThat(asked).isEqualTo(2);
+        resolve(NAME);
+        assertThat(upstreamQueries).isEqualTo(2);
     }
 
     @Test
-    void whatWasMadeForOneClientIsNotGivenToAnother() {
-        upstream = positive(60).forThisClientOnly();
-        ask(NAME);
-        ask(NAME);
+    void doesNotCacheClientSpecificResponse() {
+        upstreamResponse = positive(60).forThisClientOnly();
+        resolve(NAME);
+        resolve(NAME);
 
-        assertThat(asked).isEqualTo(2);
+        assertThat(upstreamQueries).isEqualTo(2);
     }
 
-    private Reply ask(DomainName name) {
-        return cache.serve(Requests.of(Query.of(name, RecordType.A)), next);
+    private Reply resolve(DomainName name) {
+        return cache.serve(DnsTestRequests.of(Query.of(name, RecordType.A)), next);
     }
 
     private static Reply positive(long ttl) {

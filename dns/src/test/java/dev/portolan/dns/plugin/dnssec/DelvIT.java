@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Fleet;
-import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.dns.fixture.DnsTestFederation;
+import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -35,7 +35,7 @@ import java.util.SplittableRandom;
  */
 @Timeout(60)
 class DelvIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DnsServer server;
 
@@ -46,15 +46,15 @@ class DelvIT {
 
     @BeforeEach
     void start() throws Exception {
-        DNSKEYRecord entry =
-                KeyFiles.write(folder.resolve("Kksk"), "clusterset.local.", KeyFiles.ENTRY_POINT);
-        KeyFiles.write(folder.resolve("Kzsk"), "clusterset.local.", KeyFiles.ZONE_KEY);
+        DNSKEYRecord keySigningKey =
+                DnssecKeyFiles.write(directory.resolve("Kksk"), "clusterset.local.", DnssecKeyFiles.KSK_FLAGS);
+        DnssecKeyFiles.write(directory.resolve("Kzsk"), "clusterset.local.", DnssecKeyFiles.ZSK_FLAGS);
         Files.writeString(
-                folder.resolve("anchors.conf"),
+                directory.resolve("anchors.conf"),
                 "trust-anchors { \"clusterset.local.\" static-key 257 3 13 \"%s\"; };\n"
-                        .formatted(Base64.getEncoder().encodeToString(entry.getKey())));
-        var store = new MemoryStore();
-        new Fleet(store)
+                        .formatted(Base64.getEncoder().encodeToString(keySigningKey.getKey())));
+        var store = new DnsTestStore();
+        new DnsTestFederation(store)
                 .member("fra", "127.20.1.0/24", true, "")
                 .export("boutique", "cart")
                 .clusterIp("boutique", "cart", "fra", "10.41.0.7", "127.20.1.10", 2);
@@ -72,7 +72,7 @@ class DelvIT {
                                     portolan
                                 }
                                 """
-                                        .formatted(folder.resolve("Kksk"), folder.resolve("Kzsk"))),
+                                        .formatted(directory.resolve("Kksk"), directory.resolve("Kzsk"))),
                         store,
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         Clock.systemUTC(),
@@ -86,14 +86,14 @@ class DelvIT {
     }
 
     @Test
-    void answersAreValid() throws Exception {
+    void positiveResponsesValidate() throws Exception {
         assertThat(delv("cart.boutique.svc.clusterset.local.", "A"))
                 .contains("; fully validated")
                 .contains("127.20.1.10");
     }
 
     @Test
-    void denialsAreValid() throws Exception {
+    void negativeResponsesValidate() throws Exception {
         assertThat(delv("cart.boutique.svc.clusterset.local.", "TXT"))
                 .contains("; negative response, fully validated");
         assertThat(delv("nobody.boutique.svc.clusterset.local.", "A"))
@@ -109,7 +109,7 @@ class DelvIT {
                                 "-p",
                                 Integer.toString(port),
                                 "-a",
-                                folder.resolve("anchors.conf").toString(),
+                                directory.resolve("anchors.conf").toString(),
                                 "+root=clusterset.local.",
                                 name,
                                 type)

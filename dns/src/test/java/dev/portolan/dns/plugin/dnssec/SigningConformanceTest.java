@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.fixture.Setups;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.fixture.PluginSetupRunner;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.ServerParts;
+import dev.portolan.dns.plugin.ServerContext;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
@@ -44,31 +44,31 @@ import java.util.stream.Stream;
 /**
  * Checks signed answers and denials against CoreDNS's test tables. The cases include no private key, so the test compares which RRsets are signed and verifies the signatures with a generated key.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SigningConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final String ZONE = "miek.nl.";
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DNSKEYRecord key;
     private Plugin plugin;
-    private ZoneHandler zone;
+    private UnsignedZoneHandler zone;
 
     @BeforeEach
     void start() throws Exception {
-        key = KeyFiles.write(folder.resolve("Kmiek.nl"), ZONE, KeyFiles.ENTRY_POINT);
+        key = DnssecKeyFiles.write(directory.resolve("Kmiek.nl"), ZONE, DnssecKeyFiles.KSK_FLAGS);
         plugin =
-                Setups.plugin(
+                PluginSetupRunner.plugin(
                         new DnssecSetup(),
-                        "dnssec miek.nl {\nkey file " + folder.resolve("Kmiek.nl.key") + "\n}",
+                        "dnssec miek.nl {\nkey file " + directory.resolve("Kmiek.nl.key") + "\n}",
                         () -> NOW,
-                        new ServerParts());
+                        new ServerContext());
         zone =
-                new ZoneHandler(
+                new UnsignedZoneHandler(
                         ZONE,
-                        Cases.read("dns-fixtures.json")
+                        ConformanceCases.read("dns-fixtures.json")
                                 .path("fixtures")
                                 .path("dnssec.dbMiekNL")
                                 .path("data")
@@ -77,7 +77,7 @@ class SigningConformanceTest {
     }
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "dns-cases.json",
                         node -> node.path("fixture").asText().startsWith("dnssec."))
                 .stream()
@@ -86,77 +86,77 @@ class SigningConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void signsWhatCoreDnsSigns(Case given) throws Exception {
-        JsonNode json = given.json();
+    void signsSameRrsetsAsCoreDns(Case testCase) throws Exception {
+        JsonNode json = testCase.json();
 
         Reply reply =
-                ask(
+                resolve(
                         json.path("qname").asText(),
                         json.path("qtype").asText(),
                         json.path("flags").path("do").asBoolean());
 
         assertThat(Rcode.string(reply.code())).isEqualTo(json.path("rcode").asText());
-        assertThat(texts(reply.answers()))
+        assertThat(formatRecords(reply.answers()))
                 .containsExactlyInAnyOrderElementsOf(expected(json.path("answer")));
-        assertThat(texts(reply.authority()))
+        assertThat(formatRecords(reply.authority()))
                 .containsExactlyInAnyOrderElementsOf(expected(json.path("ns")));
-        assertSignaturesHold(reply);
+        assertSignaturesVerify(reply);
         PASSED.incrementAndGet();
     }
 
     @Test
-    void aDelegationIsSaidToBeSignedOrNot() throws Exception {
-        Reply signed = ask("deleg.miek.nl.", "A", true);
-        assertThat(texts(signed.authority()))
+    void provesWhetherDelegationIsSecure() throws Exception {
+        Reply signed = resolve("deleg.miek.nl.", "A", true);
+        assertThat(formatRecords(signed.authority()))
                 .contains("deleg.miek.nl. 1800 RRSIG DS 13 3 miek.nl.")
                 .noneMatch(text -> text.contains("RRSIG NS"));
 
-        Reply unsigned = ask("unsigned.miek.nl.", "DS", true);
-        assertThat(texts(unsigned.authority()))
+        Reply unsigned = resolve("unsigned.miek.nl.", "DS", true);
+        assertThat(formatRecords(unsigned.authority()))
                 .contains(
                         "unsigned.miek.nl. 1800 NSEC \\000.unsigned.miek.nl. NS RRSIG NSEC",
                         "unsigned.miek.nl. 1800 RRSIG NSEC 13 3 miek.nl.");
-        assertSignaturesHold(signed);
-        assertSignaturesHold(unsigned);
+        assertSignaturesVerify(signed);
+        assertSignaturesVerify(unsigned);
     }
 
     @Test
-    void whoDoesNotAskForSignaturesGetsNone() throws Exception {
-        assertThat(ask("a.miek.nl.", "A", false).all())
+    void doesNotSignWithoutDoFlag() throws Exception {
+        assertThat(resolve("a.miek.nl.", "A", false).allRecords())
                 .extracting(ResourceRecord::type)
                 .doesNotContain(Type.RRSIG);
-        assertThat(ask("wwwww.miek.nl.", "A", false).code()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(resolve("wwwww.miek.nl.", "A", false).code()).isEqualTo(Rcode.NXDOMAIN);
     }
 
-    private Reply ask(String name, String type, boolean dnssecOk) {
+    private Reply resolve(String name, String type, boolean dnssecOk) {
         Query query =
                 Query.of(DomainName.parse(name), Type.value(type))
-                        .with(
+                        .withEdns(
                                 dnssecOk
                                         ? Optional.of(new Query.Edns(4096, 0, true, List.of()))
                                         : Optional.empty());
-        return plugin.serve(Requests.of(query), zone);
+        return plugin.serve(DnsTestRequests.of(query), zone);
     }
 
-    private void assertSignaturesHold(Reply reply) throws DNSSEC.DNSSECException {
-        List<Record> records = reply.all().stream().map(ResourceRecord::toRecord).toList();
+    private void assertSignaturesVerify(Reply reply) throws DNSSEC.DNSSECException {
+        List<Record> records = reply.allRecords().stream().map(ResourceRecord::toRecord).toList();
         for (Record record : records) {
             if (record instanceof RRSIGRecord signature) {
-                var set = new RRset();
+                var rrset = new RRset();
                 records.stream()
-                        .filter(one -> one.getType() == signature.getTypeCovered())
-                        .filter(one -> one.getName().equals(signature.getName()))
-                        .forEach(set::addRR);
-                DNSSEC.verify(set, signature, key, NOW);
+                        .filter(candidate -> candidate.getType() == signature.getTypeCovered())
+                        .filter(candidate -> candidate.getName().equals(signature.getName()))
+                        .forEach(rrset::addRR);
+                DNSSEC.verify(rrset, signature, key, NOW);
             }
         }
     }
 
-    private static List<String> texts(List<ResourceRecord> records) {
+    private static List<String> formatRecords(List<ResourceRecord> records) {
         return records.stream()
                 .map(ResourceRecord::toRecord)
                 .map(record ->
-                        text(
+                        formatRecord(
                                 record.getName() + " " + record.getTTL(),
                                 Type.string(record.getType()),
                                 record.rdataToString()))
@@ -179,25 +179,25 @@ class SigningConformanceTest {
                                             words[4],
                                             Name.root)
                                     .rdataToString();
-            texts.add(text(words[0] + " " + words[1], words[3], data));
+            texts.add(formatRecord(words[0] + " " + words[1], words[3], data));
         }
         return texts;
     }
 
-    private static String text(String start, String type, String data) {
+    private static String formatRecord(String ownerAndTtl, String type, String data) {
         String[] words = data.split("\\s+");
-        String shown =
+        String comparedData =
                 switch (type) {
                     case "RRSIG" -> String.join(" ", Arrays.copyOf(words, 3)) + " " + words[7];
                     case "DNSKEY" -> String.join(" ", Arrays.copyOf(words, 3));
                     default -> data;
                 };
-        return start + " " + type + " " + shown;
+        return ownerAndTtl + " " + type + " " + comparedData;
     }
 
     @AfterAll
     static void report() {
-        Cases.report("dns-dnssec", PASSED.get(), 0);
+        ConformanceCases.report("dns-dnssec", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -48,28 +48,28 @@ class DnstapIT {
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
 
     private Process collector;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable one : open.reversed()) {
-            one.close();
+        for (AutoCloseable resource : resources.reversed()) {
+            resource.close();
         }
     }
 
     @Test
-    void aCollectorReadsQueriesAndRepliesOfClientsAndOfTheForwarder() throws Exception {
-        int upstream = port(server(".", "whoami"));
-        Path socket = folder.resolve("tap.sock");
-        Path file = collect("-u", socket.toString());
+    void logsClientAndForwarderExchanges() throws Exception {
+        int upstreamPort = port(startServer(".", "whoami"));
+        Path socket = directory.resolve("tap.sock");
+        Path file = startCollector("-u", socket.toString());
         await().until(() -> Files.exists(socket));
 
-        DnsServer tapped =
-                server(
+        DnsServer server =
+                startServer(
                         "example.org",
                         """
                         dnstap %s full {
@@ -78,14 +78,14 @@ class DnstapIT {
                         }
                         forward . 127.0.0.1:%d
                         """
-                                .formatted(socket, upstream));
-        Tool.dig(port(tapped), "WWW.example.org");
-        Tool.dig(port(tapped), "+tcp", "www.example.org", "AAAA");
-        tapped.close();
+                                .formatted(socket, upstreamPort));
+        DnsTools.dig(port(server), "WWW.example.org");
+        DnsTools.dig(port(server), "+tcp", "www.example.org", "AAAA");
+        server.close();
 
         // Exchanges are logged on completion, so the upstream exchange precedes the client
         // exchange.
-        List<String> lines = read(file, "-p");
+        List<String> lines = stopAndReadCapture(file, "-p");
         assertThat(lines.stream().filter(line -> line.startsWith("04-Mar-2026 05:06:07")))
                 .hasSize(8)
                 .satisfiesExactly(
@@ -98,46 +98,46 @@ class DnstapIT {
                         line -> assertThat(line).contains(" CQ ").contains(" TCP "),
                         line -> assertThat(line).contains(" CR ").contains("/IN/AAAA"));
         assertThat(lines).anyMatch(line -> line.contains(";; ADDITIONAL SECTION"));
-        assertThat(read(file, "-y"))
+        assertThat(stopAndReadCapture(file, "-y"))
                 .contains("identity: fra-1", "version: Portolan")
-                .contains("response_address: \"127.0.0.1\"", "response_port: " + upstream);
+                .contains("response_address: \"127.0.0.1\"", "response_port: " + upstreamPort);
         // dnstap-read does not print the extra field, so search the raw file.
         assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                 .contains("www.example.org.");
     }
 
     @Test
-    void overTcpACollectorGetsTheTypesThatItIsMeantToGet() throws Exception {
+    void sendsOnlyConfiguredMessageTypesOverTcp() throws Exception {
         int port = freePort();
-        Path file = collect("-a", "127.0.0.1", "-p", Integer.toString(port));
+        Path file = startCollector("-a", "127.0.0.1", "-p", Integer.toString(port));
         await().until(() -> isOpen(port));
 
-        DnsServer tapped =
-                server(
+        DnsServer server =
+                startServer(
                         ".",
                         "whoami\ndnstap tcp://127.0.0.1:%d {\nmessage_types CLIENT_QUERY\n}"
                                 .formatted(port));
-        Tool.dig(port(tapped), "www.example.org");
-        tapped.close();
+        DnsTools.dig(port(server), "www.example.org");
+        server.close();
 
-        assertThat(read(file, "-y"))
+        assertThat(stopAndReadCapture(file, "-y"))
                 .containsOnlyOnce("type: CLIENT_QUERY")
                 .doesNotContain("type: CLIENT_RESPONSE")
                 .noneMatch(line -> line.contains("query_message"));
     }
 
     @Test
-    void aCollectorThatReadsNothingHoldsUpNoAnswer() throws Exception {
-        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            DnsServer tapped =
-                    server(
+    void stalledCollectorDoesNotBlockQueries() throws Exception {
+        try (var stalledCollector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            DnsServer server =
+                    startServer(
                             ".",
                             "whoami\ndnstap tcp://127.0.0.1:%d full"
-                                    .formatted(silent.getLocalPort()));
-            SimpleResolver resolver = resolver(port(tapped));
+                                    .formatted(stalledCollector.getLocalPort()));
+            SimpleResolver resolver = resolver(port(server));
 
             for (int i = 0; i < 10_050; i++) {
-                resolver.send(question());
+                resolver.send(query());
             }
 
             assertThat(registry.get("portolan_dns_dnstap_dropped").counter().count())
@@ -145,7 +145,7 @@ class DnstapIT {
         }
     }
 
-    private static Message question() throws IOException {
+    private static Message query() throws IOException {
         return Message.newQuery(
                 Record.newRecord(Name.fromString("www.example.org."), Type.A, DClass.IN));
     }
@@ -158,11 +158,11 @@ class DnstapIT {
     }
 
     /**
- * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link #read} stops the process.
+ * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link #stopAndReadCapture} stops the process.
  */
-    private Path collect(String... listening) throws IOException {
+    private Path startCollector(String... listenArgs) throws IOException {
 
-        Path file = folder.resolve("queries.dnstap");
+        Path file = directory.resolve("queries.dnstap");
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -171,20 +171,20 @@ class DnstapIT {
                                 "protobuf:dnstap.Dnstap",
                                 "-w",
                                 file.toString()));
-        command.addAll(List.of(listening));
+        command.addAll(List.of(listenArgs));
         collector =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("collector.log").toFile())
+                        .redirectOutput(directory.resolve("collector.log").toFile())
                         .start();
-        open.add(collector::destroyForcibly);
+        resources.add(collector::destroyForcibly);
         return file;
     }
 
-    private List<String> read(Path file, String how) throws IOException, InterruptedException {
+    private List<String> stopAndReadCapture(Path file, String formatFlag) throws IOException, InterruptedException {
         collector.destroy();
         assertThat(collector.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        return Tool.run("dnstap-read", how, file.toString()).lines().map(String::strip).toList();
+        return DnsTools.run("dnstap-read", formatFlag, file.toString()).lines().map(String::strip).toList();
     }
 
     private static boolean isOpen(int port) {
@@ -205,16 +205,16 @@ class DnstapIT {
         return server.addresses().values().iterator().next().getPort();
     }
 
-    private DnsServer server(String key, String directives) throws IOException {
+    private DnsServer startServer(String zone, String directives) throws IOException {
         DnsServer server =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty()),
-                        Corefile.parse(key + ":0 {\n" + directives + "\n}\n"),
-                        new MemoryStore(),
+                        Corefile.parse(zone + ":0 {\n" + directives + "\n}\n"),
+                        new DnsTestStore(),
                         registry,
                         () -> NOW,
                         new SplittableRandom(1));
-        open.add(server);
+        resources.add(server);
         return server;
     }
 }

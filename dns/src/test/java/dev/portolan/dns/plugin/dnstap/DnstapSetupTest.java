@@ -31,7 +31,7 @@ class DnstapSetupTest {
                 "dnstap a.sock {\nidentity A\nversion V\nextra {type}\n}\ndnstap b.sock",
                 "dnstap dnstap.sock {\nmessage_types CLIENT_QUERY UPDATE_RESPONSE\n}",
             })
-    void takesWhatCoreDnsTakes(String directives) {
+    void acceptsCoreDnsSyntax(String directives) {
         assertThat(problems(directives)).isEmpty();
     }
 
@@ -53,10 +53,10 @@ class DnstapSetupTest {
                     dnstap d.sock {;message_types QUERY;}   | unknown message type QUERY
                     dnstap d.sock {;identitiy A;}           | identitiy
                     """)
-    void refusesWhatMakesNoSense(String directives, String why) {
+    void rejectsInvalidDirectives(String directives, String expectedMessage) {
         assertThat(problems(directives.replace(';', '\n')))
                 .singleElement()
-                .satisfies(problem -> assertThat(problem).contains("plugin/dnstap").contains(why));
+                .satisfies(problem -> assertThat(problem).contains("plugin/dnstap").contains(expectedMessage));
     }
 
     private static List<String> problems(String directives) {
@@ -68,19 +68,19 @@ class DnstapSetupTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void queriesAreMadeAgainAsTheyCame(int seed) {
+    void reencodedQueryDecodesToOriginal(int seed) {
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 1000; i++) {
-            Query query = query(random);
-            byte[] message = QueryMessage.of(query);
+            Query query = randomQuery(random);
+            byte[] message = DnstapQueryEncoder.encode(query);
 
             assertThat(QueryDecoder.decode(message, message.length))
                     .as("seed %s, query %s", seed, i)
-                    .isEqualTo(new QueryDecoder.Result.Asked(query));
+                    .isEqualTo(new QueryDecoder.Result.Valid(query));
         }
     }
 
-    private static Query query(SplittableRandom random) {
+    private static Query randomQuery(SplittableRandom random) {
         byte[] cookie = new byte[8];
         random.nextBytes(cookie);
         return new Query(

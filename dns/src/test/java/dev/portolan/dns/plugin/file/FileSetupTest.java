@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
+import dev.portolan.dns.corefile.CorefileProblem;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,20 +17,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 class FileSetupTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @BeforeEach
     void writeZones() throws IOException {
         Files.writeString(
-                folder.resolve("db.example.org"),
+                directory.resolve("db.example.org"),
                 "@ 60 IN SOA ns hostmaster 1 2 3 4 5\nwww 60 IN A 192.0.2.1\n");
         Files.writeString(
-                folder.resolve("db.broken"),
+                directory.resolve("db.broken"),
                 "@ 60 IN SOA ns hostmaster 1 2 3 4 5\n# not a comment\n");
     }
 
     @Test
-    void takesWhatItKnows() {
+    void acceptsSupportedOptions() {
         assertThat(
                         check(
                                 """
@@ -45,15 +45,15 @@ class FileSetupTest {
     }
 
     @Test
-    void aFileMayComeLaterWhereItIsReadAgain() {
+    void allowsMissingFileOnlyWhenReloadIsEnabled() {
         assertThat(check("file db.later example.org")).isEmpty();
         assertThat(check("file db.later example.org {\nreload 0\n}"))
                 .containsExactly(
-                        "Corefile:3 plugin/file: no such file: " + folder.resolve("db.later"));
+                        "Corefile:3 plugin/file: no such file: " + directory.resolve("db.later"));
     }
 
     @Test
-    void refusesAZoneWithAMistakeAndSaysWhereItIs() {
+    void reportsZoneSyntaxErrorWithFileAndLine() {
         assertThat(check("file db.broken example.org"))
                 .singleElement()
                 .asString()
@@ -62,20 +62,20 @@ class FileSetupTest {
     }
 
     @Test
-    void refusesWhatItDoesNotKnow() {
+    void rejectsUnknownOptionAndMissingArgument() {
         assertThat(check("file db.example.org example.org {\n    transfer to *\n}"))
                 .containsExactly("Corefile:4 plugin/file: unknown property 'transfer'");
         assertThat(check("file")).hasSize(1);
     }
 
     private List<String> check(String directives) {
-        Corefile corefile = Corefile.parse(".:0 {\nroot \"" + folder + "\"\n" + directives + "\n}");
+        Corefile corefile = Corefile.parse(".:0 {\nroot \"" + directory + "\"\n" + directives + "\n}");
         return DnsServer.check(corefile, DnsOptions.DEFAULT).stream()
-                .map(FileSetupTest::text)
+                .map(FileSetupTest::format)
                 .toList();
     }
 
-    private static String text(Problem problem) {
+    private static String format(CorefileProblem problem) {
         return "Corefile:" + problem.line() + " " + problem.message();
     }
 }

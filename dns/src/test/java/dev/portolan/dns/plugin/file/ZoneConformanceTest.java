@@ -6,18 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.Handler;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Flags;
+import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.dns.zone.Zone;
 import dev.portolan.dns.zone.ZoneFile;
 
@@ -46,23 +46,23 @@ import java.util.stream.Stream;
 /**
  * Checks zone file responses against CoreDNS's test tables and against responses recorded from a running CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ZoneConformanceTest {
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("zone-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("zone-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
-    private static final Map<Served, Zone> ZONES = new HashMap<>();
-    private static final Pattern FIRST_NAME =
+    private static final Map<ZoneFixture, Zone> ZONES = new HashMap<>();
+    private static final Pattern FIRST_OWNER =
             Pattern.compile("(?m)^(?:\\$ORIGIN\\s+)?([a-z]\\S*\\.)\\s");
 
     /**
  * Captures an RRSIG line up to its signature. The cases abbreviate signatures, so these are not compared.
  */
-    private static final Pattern SIGNED = Pattern.compile("(.* RRSIG (?:\\S+ ){8}).*");
+    private static final Pattern RRSIG_LINE = Pattern.compile("(.* RRSIG (?:\\S+ ){8}).*");
 
     /**
  * The offset of the signer's name in RRSIG data, in bytes.
  */
-    private static final int BEFORE_SIGNER = 18;
+    private static final int SIGNER_NAME_OFFSET = 18;
 
     /**
  * Matches a record without a TTL, to which CoreDNS's parser assigns 3600.
@@ -72,7 +72,7 @@ class ZoneConformanceTest {
     /**
  * One fixture was recorded under an origin that differs from the one in its text.
  */
-    private static final Map<String, String> SERVED_AS =
+    private static final Map<String, String> ORIGIN_OVERRIDES =
             Map.of("file.dbSVCBExample", "example.org.");
 
     /**
@@ -83,49 +83,49 @@ class ZoneConformanceTest {
     private static final Pattern FALLTHROUGH_TABLE = Pattern.compile("fallsWithTestCases#(\\d)");
 
     static Stream<Case> cases() {
-        return Cases.select("dns-cases.json", ZoneConformanceTest::isOfZone).stream()
+        return ConformanceCases.select("dns-cases.json", ZoneConformanceTest::isZoneCase).stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void answersAsCoreDnsDoes(Case given) {
-        JsonNode json = given.json();
-        Zone zone = ZONES.computeIfAbsent(given.served(), Served::load);
-        Query query = given.query();
+    void answersAsCoreDnsDoes(Case testCase) {
+        JsonNode json = testCase.json();
+        Zone zone = ZONES.computeIfAbsent(testCase.zoneFixture(), ZoneFixture::load);
+        Query query = testCase.query();
         Matcher table = FALLTHROUGH_TABLE.matcher(json.path("source").asText());
-        boolean handsOn = table.find();
-        var replies =
-                new ZoneReplies(
+        boolean fallsThrough = table.find();
+        var responder =
+                new ZoneResponder(
                         "file",
-                        handsOn
+                        fallsThrough
                                 ? List.of(
                                         DomainName.parse(
                                                 FALLTHROUGH.get(Integer.parseInt(table.group(1)))))
                                 : List.of(),
-                        Rules.COREDNS);
+                        AnswerRules.COREDNS);
         // The recorded server refused names outside the zone. In the test tables, the next plugin
         // answers SERVFAIL.
-        Reply elsewhere =
+        Reply outOfZoneResponse =
                 Reply.failure(
-                        given.isMeasured() ? ResponseCode.REFUSED : ResponseCode.SERVFAIL, "", "");
-        Handler next = request -> elsewhere;
+                        testCase.isRecorded() ? ResponseCode.REFUSED : ResponseCode.SERVFAIL, "", "");
+        QueryHandler next = request -> outOfZoneResponse;
         var request =
-                Requests.from(
+                DnsTestRequests.from(
                         InetAddress.getLoopbackAddress(),
                         query,
-                        (other, arrival, depth) -> elsewhere);
+                        (other, connectionInfo, depth) -> outOfZoneResponse);
 
         Reply reply =
                 query.name().isWithin(zone.origin())
-                        ? replies.reply(request, Optional.of(zone), next)
+                        ? responder.respond(request, Optional.of(zone), next)
                         : next.handle(request);
 
-        if (handsOn) {
+        if (fallsThrough) {
             assertThat(ResponseCode.name(reply.code())).isEqualTo(json.path("rcode").asText());
         } else {
-            ExpectedAnswer.of(withoutSignatures(json)).check(query, comparable(reply, query));
+            ExpectedAnswer.of(withoutSignatures(json)).check(query, normalize(reply, query));
         }
         if (json.has("aa")) {
             assertThat(reply.authoritative()).isEqualTo(json.path("aa").asBoolean());
@@ -135,10 +135,10 @@ class ZoneConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("dns-zones", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("dns-zones", PASSED.get(), EXCLUDED.size());
     }
 
-    private static boolean isOfZone(JsonNode json) {
+    private static boolean isZoneCase(JsonNode json) {
         String kind = json.path("kind").asText();
         String fixture = json.path("fixture").asText();
         return kind.equals("oracle-file")
@@ -151,7 +151,7 @@ class ZoneConformanceTest {
         for (String section : List.of("answer", "ns", "extra")) {
             ArrayNode lines = copy.putArray(section);
             for (JsonNode line : json.path(section)) {
-                String text = SIGNED.matcher(line.asText()).replaceFirst("$1AAAA");
+                String text = RRSIG_LINE.matcher(line.asText()).replaceFirst("$1AAAA");
                 lines.add(NO_TTL.matcher(text).replaceFirst("$1 3600 IN "));
             }
         }
@@ -161,14 +161,14 @@ class ZoneConformanceTest {
     /**
  * Blanks the signatures and lower-cases the query name, which the cases always give in lower case.
  */
-    private static Reply comparable(Reply reply, Query query) {
+    private static Reply normalize(Reply reply, Query query) {
         return reply.withSections(
-                comparable(reply.answers(), query),
-                comparable(reply.authority(), query),
-                comparable(reply.additional(), query));
+                normalize(reply.answers(), query),
+                normalize(reply.authority(), query),
+                normalize(reply.additional(), query));
     }
 
-    private static List<ResourceRecord> comparable(List<ResourceRecord> records, Query query) {
+    private static List<ResourceRecord> normalize(List<ResourceRecord> records, Query query) {
         return records.stream()
                 .map(ZoneConformanceTest::withoutSignature)
                 .map(record ->
@@ -183,7 +183,7 @@ class ZoneConformanceTest {
             return record;
         }
         byte[] data = record.dataCopy();
-        int end = BEFORE_SIGNER;
+        int end = SIGNER_NAME_OFFSET;
         while (data[end] != 0) {
             end += 1 + data[end];
         }
@@ -204,10 +204,10 @@ class ZoneConformanceTest {
  * A lazy holder, because the fixture file may be absent.
  */
     private static final class Fixtures {
-        private static final JsonNode ALL = Cases.read("dns-fixtures.json").path("fixtures");
+        private static final JsonNode ALL = ConformanceCases.read("dns-fixtures.json").path("fixtures");
     }
 
-    record Served(String fixture, String origin, String text) {
+    record ZoneFixture(String fixture, String origin, String text) {
         Zone load() {
             try {
                 return ZoneFile.parse(text, DomainName.parse(origin));
@@ -218,20 +218,20 @@ class ZoneConformanceTest {
     }
 
     record Case(JsonNode json) {
-        boolean isMeasured() {
+        boolean isRecorded() {
             return json.path("kind").asText().equals("oracle-file");
         }
 
         /**
  * Returns the case's zone text and origin.
  */
-        Served served() {
+        ZoneFixture zoneFixture() {
             String fixture = json.path("fixture").asText();
             String text = Fixtures.ALL.path(fixture).path("data").path("zone_text").asText();
-            Matcher owner = FIRST_NAME.matcher(text);
+            Matcher owner = FIRST_OWNER.matcher(text);
             String origin = owner.find() ? owner.group(1) : "miek.nl.";
-            return new Served(
-                    fixture, isMeasured() ? SERVED_AS.getOrDefault(fixture, origin) : origin, text);
+            return new ZoneFixture(
+                    fixture, isRecorded() ? ORIGIN_OVERRIDES.getOrDefault(fixture, origin) : origin, text);
         }
 
         Query query() {
@@ -240,7 +240,7 @@ class ZoneConformanceTest {
             return new Query(
                     1,
                     0,
-                    Flags.RECURSION_DESIRED,
+                    HeaderFlags.RECURSION_DESIRED,
                     DomainName.parse(json.path("qname").asText()),
                     Type.value(json.path("qtype").asText()),
                     RecordType.CLASS_IN,

@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.forward;
 
-import static dev.portolan.dns.plugin.forward.Forwarding.ask;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.Setups;
+import dev.portolan.dns.fixture.PluginSetupRunner;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.ServerParts;
+import dev.portolan.dns.plugin.ServerContext;
 
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
@@ -35,30 +35,30 @@ class BadUpstreamIT {
  * Unlike a closed connection, a mismatched response must not cause a retry on every pooled connection.
  */
     @Test
-    void isAskedOnceForEachAttemptWhenItAnswersSomethingElse() throws IOException {
-        var together = new CyclicBarrier(CLIENTS);
+    void sendsOneQueryPerAttemptWhenResponseDoesNotMatch() throws IOException {
+        var barrier = new CyclicBarrier(CLIENTS);
         try (FakeUpstream upstream =
                 FakeUpstream.answering(query -> {
-                    await(together);
-                    return query.map(message -> FakeUpstream.address(message, 1));
+                    await(barrier);
+                    return query.map(message -> FakeUpstream.addressResponse(message, 1));
                 })) {
             Plugin forward =
-                    Setups.plugin(
+                    PluginSetupRunner.plugin(
                             new ForwardSetup(),
                             "forward . " + upstream.address() + " {\nforce_tcp\nmax_fails 0\n}",
                             () -> Instant.EPOCH,
-                            new ServerParts());
+                            new ServerContext());
             try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 for (int i = 0; i < CLIENTS; i++) {
-                    threads.execute(() -> ask(forward));
+                    threads.execute(() -> resolve(forward));
                 }
             }
-            assertThat(upstream.clients()).isEqualTo(CLIENTS);
+            assertThat(upstream.clientSocketCount()).isEqualTo(CLIENTS);
 
-            upstream.answerWith(query -> query.map(BadUpstreamIT::answerToSomethingElse));
+            upstream.answerWith(query -> query.map(BadUpstreamIT::mismatchedResponse));
 
-            assertThat(ask(forward).error()).contains("answered another question");
-            assertThat(upstream.asked()).isEqualTo(CLIENTS + ATTEMPTS);
+            assertThat(resolve(forward).error()).contains("answered another question");
+            assertThat(upstream.queryCount()).isEqualTo(CLIENTS + ATTEMPTS);
         }
     }
 
@@ -70,10 +70,10 @@ class BadUpstreamIT {
         }
     }
 
-    private static Message answerToSomethingElse(Message query) {
-        var other = Message.newQuery(Record.newRecord(Name.root, Type.TXT, DClass.IN));
-        other.getHeader().setID(query.getHeader().getID());
-        other.getHeader().setFlag(Flags.QR);
-        return other;
+    private static Message mismatchedResponse(Message query) {
+        var response = Message.newQuery(Record.newRecord(Name.root, Type.TXT, DClass.IN));
+        response.getHeader().setID(query.getHeader().getID());
+        response.getHeader().setFlag(Flags.QR);
+        return response;
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
-import static dev.portolan.dns.plugin.forward.Forwarding.ask;
-import static dev.portolan.dns.plugin.forward.Forwarding.lastByte;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.lastOctet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,22 +35,22 @@ import javax.net.ssl.SSLContext;
  * Tests {@code forward} over TLS and HTTPS, including certificate verification.
  */
 class EncryptedForwardIT {
-    private final Forwarding forwarding = new Forwarding();
+    private final ForwardFixture fixture = new ForwardFixture();
 
     @AfterEach
     void close() throws Exception {
-        forwarding.close();
+        fixture.close();
     }
 
     @Test
-    void overTlsTheCertificateMustBeForTheName(@TempDir Path folder) throws Exception {
-        Path store = keys(folder);
+    void tlsCertificateMustMatchServerName(@TempDir Path directory) throws Exception {
+        Path store = createKeyStore(directory);
         FakeUpstream upstream =
-                forwarding.keep(
+                fixture.closeAfterTest(
                         new FakeUpstream(
                                 serverTls(store).getServerSocketFactory(),
-                                query -> query.map(message -> FakeUpstream.address(message, 1))));
-        String text =
+                                query -> query.map(message -> FakeUpstream.addressResponse(message, 1))));
+        String directive =
                 """
                 forward . tls://%s {
                     tls %s
@@ -58,33 +58,33 @@ class EncryptedForwardIT {
                 }
                 """;
 
-        Plugin right =
-                forwarding.plugin(
-                        text.formatted(
-                                upstream.address(), folder.resolve("ca.pem"), "dns.example"));
-        Plugin wrong =
-                forwarding.plugin(
-                        text.formatted(upstream.address(), folder.resolve("ca.pem"), "dns.other"));
+        Plugin matchingName =
+                fixture.startPlugin(
+                        directive.formatted(
+                                upstream.address(), directory.resolve("ca.pem"), "dns.example"));
+        Plugin wrongName =
+                fixture.startPlugin(
+                        directive.formatted(upstream.address(), directory.resolve("ca.pem"), "dns.other"));
 
-        assertThat(lastByte(ask(right))).isEqualTo(1);
-        assertThat(lastByte(ask(right))).isEqualTo(1);
-        assertThat(upstream.clients()).isEqualTo(1);
-        assertThat(ask(wrong).code()).isEqualTo(ResponseCode.SERVFAIL);
+        assertThat(lastOctet(resolve(matchingName))).isEqualTo(1);
+        assertThat(lastOctet(resolve(matchingName))).isEqualTo(1);
+        assertThat(upstream.clientSocketCount()).isEqualTo(1);
+        assertThat(resolve(wrongName).code()).isEqualTo(ResponseCode.SERVFAIL);
     }
 
     @Test
-    void overHttpsQuestionsAreSentAsTheDirectiveSays(@TempDir Path folder) throws Exception {
-        Path store = keys(folder);
+    void httpsUsesConfiguredMethod(@TempDir Path directory) throws Exception {
+        Path store = createKeyStore(directory);
         var methods = new ArrayList<String>();
         HttpsServer server =
                 HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(serverTls(store)));
         server.createContext("/dns-query", exchange -> answer(exchange, methods));
         server.start();
-        forwarding.keep(() -> server.stop(0));
+        fixture.closeAfterTest(() -> server.stop(0));
         for (String method : List.of("POST", "GET")) {
             Plugin forward =
-                    forwarding.plugin(
+                    fixture.startPlugin(
                             """
                             forward . https://127.0.0.1%%dns.example:%d {
                                 tls %s
@@ -93,10 +93,10 @@ class EncryptedForwardIT {
                             """
                                     .formatted(
                                             server.getAddress().getPort(),
-                                            folder.resolve("ca.pem"),
+                                            directory.resolve("ca.pem"),
                                             method));
-            assertThat(lastByte(ask(forward))).isEqualTo(1);
-            assertThat(lastByte(ask(forward))).isEqualTo(1);
+            assertThat(lastOctet(resolve(forward))).isEqualTo(1);
+            assertThat(lastOctet(resolve(forward))).isEqualTo(1);
         }
 
         assertThat(methods).containsExactly("POST", "POST", "GET", "GET");
@@ -113,7 +113,7 @@ class EncryptedForwardIT {
                             ? Base64.getUrlDecoder()
                                     .decode(exchange.getRequestURI().getQuery().substring(4))
                             : exchange.getRequestBody().readAllBytes();
-            byte[] reply = FakeUpstream.address(new Message(query), 1).toWire();
+            byte[] reply = FakeUpstream.addressResponse(new Message(query), 1).toWire();
             exchange.getResponseHeaders().set("Content-Type", "application/dns-message");
             exchange.sendResponseHeaders(200, methods.size() % 2 == 0 ? 0 : reply.length);
             exchange.getResponseBody().write(reply);
@@ -123,15 +123,15 @@ class EncryptedForwardIT {
     /**
  * Creates a key store for {@code dns.example} and exports its certificate to {@code ca.pem}.
  */
-    private static Path keys(Path folder) throws IOException, InterruptedException {
-        Path store = folder.resolve("keys.p12");
+    private static Path createKeyStore(Path directory) throws IOException, InterruptedException {
+        Path store = directory.resolve("keys.p12");
         keytool(
                 "-genkeypair -alias a -keyalg EC -dname CN=dns.example -validity 2 -ext"
                         + " san=dns:dns.example -storepass secret -storetype PKCS12 -keystore "
                         + store);
         keytool(
                 "-exportcert -rfc -alias a -storepass secret -keystore %s -file %s"
-                        .formatted(store, folder.resolve("ca.pem")));
+                        .formatted(store, directory.resolve("ca.pem")));
         return store;
     }
 

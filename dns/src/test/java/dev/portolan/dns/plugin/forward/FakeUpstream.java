@@ -29,87 +29,87 @@ import javax.net.ServerSocketFactory;
  */
 final class FakeUpstream implements AutoCloseable {
     private final ServerSocket server;
-    private final DatagramSocket datagrams;
-    private final AtomicInteger asked = new AtomicInteger();
-    private final AtomicInteger closed = new AtomicInteger();
+    private final DatagramSocket udpSocket;
+    private final AtomicInteger queryCount = new AtomicInteger();
+    private final AtomicInteger closedConnections = new AtomicInteger();
     private final Set<String> clients = ConcurrentHashMap.newKeySet();
-    private volatile UnaryOperator<Optional<Message>> answer;
-    private volatile int longestDatagram = 4096;
+    private volatile UnaryOperator<Optional<Message>> responder;
+    private volatile int maxDatagramBytes = 4096;
 
     /**
  * Starts the server on a free loopback port.
- * @param streams creates the TCP or TLS listener
- * @param answer maps a query to its response, or to empty to send none
+ * @param socketFactory creates the TCP or TLS listener
+ * @param responder maps a query to its response, or to empty to send none
  */
-    FakeUpstream(ServerSocketFactory streams, UnaryOperator<Optional<Message>> answer)
+    FakeUpstream(ServerSocketFactory socketFactory, UnaryOperator<Optional<Message>> responder)
             throws IOException {
-        this.answer = answer;
-        this.server = streams.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        this.datagrams =
+        this.responder = responder;
+        this.server = socketFactory.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        this.udpSocket =
                 new DatagramSocket(server.getLocalPort(), InetAddress.getLoopbackAddress());
         Thread.startVirtualThread(this::serveDatagrams);
         Thread.startVirtualThread(this::acceptStreams);
     }
 
-    static FakeUpstream answering(UnaryOperator<Optional<Message>> answer) throws IOException {
-        return new FakeUpstream(ServerSocketFactory.getDefault(), answer);
+    static FakeUpstream answering(UnaryOperator<Optional<Message>> responder) throws IOException {
+        return new FakeUpstream(ServerSocketFactory.getDefault(), responder);
     }
 
     /**
  * Starts a server that answers every query with 192.0.2.{@code lastOctet}.
  */
-    static FakeUpstream withAddress(int last) throws IOException {
-        return answering(query -> query.map(message -> address(message, last)));
+    static FakeUpstream withAddress(int lastOctet) throws IOException {
+        return answering(query -> query.map(message -> addressResponse(message, lastOctet)));
     }
 
     static FakeUpstream withCode(int code) throws IOException {
-        return answering(query -> query.map(message -> code(message, code)));
+        return answering(query -> query.map(message -> emptyResponse(message, code)));
     }
 
-    void answerWith(UnaryOperator<Optional<Message>> other) {
-        answer = other;
+    void answerWith(UnaryOperator<Optional<Message>> newResponder) {
+        responder = newResponder;
     }
 
     /**
  * Truncates UDP responses without setting the TC flag, as broken middleboxes do.
  */
-    void cutDatagrams(int length) {
-        longestDatagram = length;
+    void truncateDatagrams(int length) {
+        maxDatagramBytes = length;
     }
 
     String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    int asked() {
-        return asked.get();
+    int queryCount() {
+        return queryCount.get();
     }
 
     /**
  * Returns the number of distinct client sockets seen so far.
  */
-    int clients() {
+    int clientSocketCount() {
         return clients.size();
     }
 
-    int closed() {
-        return closed.get();
+    int closedConnections() {
+        return closedConnections.get();
     }
 
-    static Message address(Message query, int last) {
-        Message reply = code(query, 0);
+    static Message addressResponse(Message query, int lastOctet) {
+        Message reply = emptyResponse(query, 0);
         Record question = query.getQuestion();
         reply.addRecord(
                 new ARecord(
                         question.getName(),
                         DClass.IN,
                         60,
-                        InetAddress.ofLiteral("192.0.2." + last)),
+                        InetAddress.ofLiteral("192.0.2." + lastOctet)),
                 Section.ANSWER);
         return reply;
     }
 
-    static Message code(Message query, int code) {
+    static Message emptyResponse(Message query, int code) {
         var reply = new Message(query.getHeader().getID());
         reply.getHeader().setFlag(Flags.QR);
         reply.getHeader().setRcode(code);
@@ -122,17 +122,17 @@ final class FakeUpstream implements AutoCloseable {
         try {
             while (true) {
                 var packet = new DatagramPacket(buffer, buffer.length);
-                datagrams.receive(packet);
+                udpSocket.receive(packet);
                 clients.add("udp " + packet.getPort());
                 Optional<byte[]> reply = reply(Arrays.copyOf(buffer, packet.getLength()));
                 if (reply.isPresent()) {
-                    int length = Math.min(longestDatagram, reply.get().length);
-                    datagrams.send(
+                    int length = Math.min(maxDatagramBytes, reply.get().length);
+                    udpSocket.send(
                             new DatagramPacket(reply.get(), length, packet.getSocketAddress()));
                 }
             }
         } catch (IOException e) {
-            assert datagrams.isClosed();
+            assert udpSocket.isClosed();
         }
     }
 
@@ -163,18 +163,18 @@ final class FakeUpstream implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            closed.incrementAndGet();
+            closedConnections.incrementAndGet();
         }
     }
 
     private Optional<byte[]> reply(byte[] query) throws IOException {
-        asked.incrementAndGet();
-        return answer.apply(Optional.of(new Message(query))).map(Message::toWire);
+        queryCount.incrementAndGet();
+        return responder.apply(Optional.of(new Message(query))).map(Message::toWire);
     }
 
     @Override
     public void close() throws IOException {
-        datagrams.close();
+        udpSocket.close();
         server.close();
     }
 }

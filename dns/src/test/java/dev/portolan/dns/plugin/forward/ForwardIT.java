@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.forward;
 
-import static dev.portolan.dns.plugin.forward.Forwarding.ask;
-import static dev.portolan.dns.plugin.forward.Forwarding.lastByte;
-import static dev.portolan.dns.plugin.forward.Forwarding.question;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.lastOctet;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.sampleQuery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
@@ -33,60 +33,60 @@ import java.util.Set;
  * Tests connection reuse, upstream selection, health checks and failover of {@code forward} over real sockets.
  */
 class ForwardIT {
-    private final Forwarding forwarding = new Forwarding();
+    private final ForwardFixture fixture = new ForwardFixture();
 
     @AfterEach
     void close() throws Exception {
-        forwarding.close();
+        fixture.close();
     }
 
     @Test
-    void oneSocketServesQuestionAfterQuestion() throws IOException {
-        FakeUpstream upstream = forwarding.keep(FakeUpstream.withAddress(1));
-        Plugin forward = forwarding.plugin("forward . " + upstream.address());
+    void reusesSocketForConsecutiveQueries() throws IOException {
+        FakeUpstream upstream = fixture.closeAfterTest(FakeUpstream.withAddress(1));
+        Plugin forward = fixture.startPlugin("forward . " + upstream.address());
 
         for (int i = 0; i < 10; i++) {
-            assertThat(lastByte(ask(forward))).isEqualTo(1);
+            assertThat(lastOctet(resolve(forward))).isEqualTo(1);
         }
 
-        assertThat(upstream.asked()).isEqualTo(10);
-        assertThat(upstream.clients()).isEqualTo(1);
+        assertThat(upstream.queryCount()).isEqualTo(10);
+        assertThat(upstream.clientSocketCount()).isEqualTo(1);
     }
 
     @Test
-    void aConnectionThatTheUpstreamHasClosedIsReplaced() throws IOException {
-        FakeUpstream upstream = forwarding.keep(FakeUpstream.withAddress(1));
+    void replacesExpiredIdleConnection() throws IOException {
+        FakeUpstream upstream = fixture.closeAfterTest(FakeUpstream.withAddress(1));
         Plugin forward =
-                forwarding.plugin(
+                fixture.startPlugin(
                         "forward . " + upstream.address() + " {\nforce_tcp\nexpire 50ms\n}");
-        ask(forward);
-        await().until(() -> upstream.closed() == 1);
+        resolve(forward);
+        await().until(() -> upstream.closedConnections() == 1);
 
-        assertThat(lastByte(ask(forward))).isEqualTo(1);
-        assertThat(upstream.clients()).isEqualTo(2);
+        assertThat(lastOctet(resolve(forward))).isEqualTo(1);
+        assertThat(upstream.clientSocketCount()).isEqualTo(2);
     }
 
     @Test
-    void roundRobinGoesRoundAndSequentialStays() throws IOException {
-        String both =
-                forwarding.keep(FakeUpstream.withAddress(1)).address()
+    void roundRobinRotatesAndSequentialUsesFirstUpstream() throws IOException {
+        String upstreams =
+                fixture.closeAfterTest(FakeUpstream.withAddress(1)).address()
                         + " "
-                        + forwarding.keep(FakeUpstream.withAddress(2)).address();
-        Plugin round = forwarding.plugin("forward . " + both + " {\npolicy round_robin\n}");
-        Plugin sequential = forwarding.plugin("forward . " + both + " {\npolicy sequential\n}");
+                        + fixture.closeAfterTest(FakeUpstream.withAddress(2)).address();
+        Plugin roundRobin = fixture.startPlugin("forward . " + upstreams + " {\npolicy round_robin\n}");
+        Plugin sequential = fixture.startPlugin("forward . " + upstreams + " {\npolicy sequential\n}");
 
-        assertThat(List.of(lastByte(ask(round)), lastByte(ask(round)), lastByte(ask(round))))
+        assertThat(List.of(lastOctet(resolve(roundRobin)), lastOctet(resolve(roundRobin)), lastOctet(resolve(roundRobin))))
                 .containsExactly(1, 2, 1);
-        assertThat(List.of(lastByte(ask(sequential)), lastByte(ask(sequential))))
+        assertThat(List.of(lastOctet(resolve(sequential)), lastOctet(resolve(sequential))))
                 .containsExactly(1, 1);
     }
 
     @Test
-    void theNextUpstreamAnswersForOneThatIsSilentUntilThatIsBack() throws IOException {
-        FakeUpstream silent = forwarding.keep(FakeUpstream.answering(query -> Optional.empty()));
-        FakeUpstream other = forwarding.keep(FakeUpstream.withAddress(2));
+    void failsOverFromUnresponsiveUpstreamUntilItRecovers() throws IOException {
+        FakeUpstream silent = fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
+        FakeUpstream healthy = fixture.closeAfterTest(FakeUpstream.withAddress(2));
         Plugin forward =
-                forwarding.plugin(
+                fixture.startPlugin(
                         """
                         forward . %s %s {
                             policy sequential
@@ -94,48 +94,48 @@ class ForwardIT {
                             health_check 50ms
                         }
                         """
-                                .formatted(silent.address(), other.address()));
+                                .formatted(silent.address(), healthy.address()));
 
-        assertThat(lastByte(ask(forward))).isEqualTo(2);
-        await().until(() -> silent.asked() >= 3);
-        int before = silent.asked();
-        assertThat(lastByte(ask(forward))).isEqualTo(2);
-        assertThat(silent.asked()).isBetween(before, before + 1);
+        assertThat(lastOctet(resolve(forward))).isEqualTo(2);
+        await().until(() -> silent.queryCount() >= 3);
+        int before = silent.queryCount();
+        assertThat(lastOctet(resolve(forward))).isEqualTo(2);
+        assertThat(silent.queryCount()).isBetween(before, before + 1);
 
-        silent.answerWith(query -> query.map(message -> FakeUpstream.address(message, 1)));
-        await().until(() -> lastByte(ask(forward)) == 1);
+        silent.answerWith(query -> query.map(message -> FakeUpstream.addressResponse(message, 1)));
+        await().until(() -> lastOctet(resolve(forward)) == 1);
     }
 
     @Test
-    void whenAllAreDownOneIsAskedAllTheSameOrNone() throws IOException {
-        FakeUpstream silent = forwarding.keep(FakeUpstream.answering(query -> Optional.empty()));
+    void answersServfailWhenAllUpstreamsAreDown() throws IOException {
+        FakeUpstream silent = fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
         String lines = "\nread_timeout 50ms\nhealth_check 20ms\nmax_fails 1\n";
-        Plugin patient = forwarding.plugin("forward . " + silent.address() + " {" + lines + "}");
-        Plugin hasty =
-                forwarding.plugin(
+        Plugin defaultMode = fixture.startPlugin("forward . " + silent.address() + " {" + lines + "}");
+        Plugin failFast =
+                fixture.startPlugin(
                         "forward . "
                                 + silent.address()
                                 + " {"
                                 + lines
                                 + "failfast_all_unhealthy_upstreams\n}");
 
-        assertThat(ask(patient).code()).isEqualTo(ResponseCode.SERVFAIL);
+        assertThat(resolve(defaultMode).code()).isEqualTo(ResponseCode.SERVFAIL);
         await().until(() -> {
-            Reply reply = ask(hasty);
+            Reply reply = resolve(failFast);
             return reply.code() == ResponseCode.SERVFAIL
                     && reply.error().equals("all upstreams are down");
         });
     }
 
     @Test
-    void failoverAsksTheNextUpstreamAndNextTheNextDirective() throws IOException {
-        FakeUpstream refusing = forwarding.keep(FakeUpstream.withCode(ResponseCode.REFUSED));
-        FakeUpstream missing = forwarding.keep(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
-        FakeUpstream empty = forwarding.keep(FakeUpstream.withCode(ResponseCode.NOERROR));
-        FakeUpstream knowing = forwarding.keep(FakeUpstream.withAddress(4));
+    void failoverTriesNextUpstreamAndNextTriesNextDirective() throws IOException {
+        FakeUpstream refusing = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.REFUSED));
+        FakeUpstream nxdomain = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
+        FakeUpstream nodata = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NOERROR));
+        FakeUpstream answering = fixture.closeAfterTest(FakeUpstream.withAddress(4));
 
         Plugin forward =
-                forwarding.plugin(
+                fixture.startPlugin(
                         """
                         forward . %s %s {
                             policy sequential
@@ -149,35 +149,35 @@ class ForwardIT {
                         """
                                 .formatted(
                                         refusing.address(),
-                                        missing.address(),
-                                        empty.address(),
-                                        knowing.address()));
+                                        nxdomain.address(),
+                                        nodata.address(),
+                                        answering.address()));
 
-        assertThat(lastByte(ask(forward))).isEqualTo(4);
-        assertThat(List.of(refusing.asked(), missing.asked(), empty.asked(), knowing.asked()))
+        assertThat(lastOctet(resolve(forward))).isEqualTo(4);
+        assertThat(List.of(refusing.queryCount(), nxdomain.queryCount(), nodata.queryCount(), answering.queryCount()))
                 .containsExactly(1, 1, 1, 1);
     }
 
     @Test
-    void withoutAnotherDirectiveTheLastAnswerCounts() throws IOException {
-        FakeUpstream missing = forwarding.keep(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
+    void returnsLastResponseWhenNoDirectiveRemains() throws IOException {
+        FakeUpstream nxdomain = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
 
         Plugin forward =
-                forwarding.plugin("forward . " + missing.address() + " {\nnext NXDOMAIN\n}");
+                fixture.startPlugin("forward . " + nxdomain.address() + " {\nnext NXDOMAIN\n}");
 
-        assertThat(ask(forward).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(resolve(forward).code()).isEqualTo(ResponseCode.NXDOMAIN);
     }
 
     @Test
-    void optionsGoAlongAndAnAnswerForASubnetIsForThisClient() throws IOException {
-        Set<Integer> seen = new HashSet<>();
+    void forwardsClientSubnetAndMarksScopedResponseClientSpecific() throws IOException {
+        Set<Integer> forwardedOptions = new HashSet<>();
         byte[] subnet = {0, 1, 24, 24, (byte) 192, 0, 2};
         FakeUpstream upstream =
-                forwarding.keep(
+                fixture.closeAfterTest(
                         FakeUpstream.answering(query -> {
-                            Message reply = FakeUpstream.address(query.orElseThrow(), 1);
+                            Message reply = FakeUpstream.addressResponse(query.orElseThrow(), 1);
                             List<EDNSOption> options = query.orElseThrow().getOPT().getOptions();
-                            options.forEach(option -> seen.add(option.getCode()));
+                            options.forEach(option -> forwardedOptions.add(option.getCode()));
                             reply.addRecord(
                                     new OPTRecord(
                                             1232,
@@ -190,7 +190,7 @@ class ForwardIT {
                                     Section.ADDITIONAL);
                             return Optional.of(reply);
                         }));
-        Plugin forward = forwarding.plugin("forward . " + upstream.address());
+        Plugin forward = fixture.startPlugin("forward . " + upstream.address());
         var edns =
                 new Query.Edns(
                         1232,
@@ -204,38 +204,38 @@ class ForwardIT {
 
         Reply reply =
                 forward.serve(
-                        Requests.of(question().with(Optional.of(edns))),
+                        DnsTestRequests.of(sampleQuery().withEdns(Optional.of(edns))),
                         request -> Reply.failure(ResponseCode.REFUSED, "", ""));
 
-        assertThat(seen).containsExactly(EdnsOption.CLIENT_SUBNET);
-        assertThat(reply.clientOnly()).isTrue();
+        assertThat(forwardedOptions).containsExactly(EdnsOption.CLIENT_SUBNET);
+        assertThat(reply.isClientSpecific()).isTrue();
         assertThat(reply.options()).containsExactly(new EdnsOption(8, subnet));
     }
 
     @Test
-    void whatWasCutIsAskedForAgainOverTcpForClientsThatHaveIt() throws IOException {
+    void retriesTruncatedResponseOverTcpOnlyForTcpClients() throws IOException {
         FakeUpstream upstream =
-                forwarding.keep(
+                fixture.closeAfterTest(
                         FakeUpstream.answering(query -> {
-                            Message reply = FakeUpstream.address(query.orElseThrow(), 1);
+                            Message reply = FakeUpstream.addressResponse(query.orElseThrow(), 1);
                             reply.getHeader().setFlag(Flags.TC);
                             return Optional.of(reply);
                         }));
-        Plugin forward = forwarding.plugin("forward . " + upstream.address() + " {\nprefer_udp\n}");
+        Plugin forward = fixture.startPlugin("forward . " + upstream.address() + " {\nprefer_udp\n}");
 
         forward.serve(
-                Requests.of(question()).inBackground(),
+                DnsTestRequests.of(sampleQuery()).forBackgroundTask(),
                 request -> Reply.failure(ResponseCode.REFUSED, "", ""));
-        assertThat(upstream.clients()).isEqualTo(2);
+        assertThat(upstream.clientSocketCount()).isEqualTo(2);
 
-        assertThat(ask(forward).truncated()).isTrue();
+        assertThat(resolve(forward).truncated()).isTrue();
     }
 
     @Test
-    void anAnswerThatEndsInTheMiddleCountsAsCut() throws IOException {
-        FakeUpstream upstream = forwarding.keep(FakeUpstream.withAddress(1));
-        upstream.cutDatagrams(40);
+    void treatsIncompleteDatagramAsTruncated() throws IOException {
+        FakeUpstream upstream = fixture.closeAfterTest(FakeUpstream.withAddress(1));
+        upstream.truncateDatagrams(40);
 
-        assertThat(ask(forwarding.plugin("forward . " + upstream.address())).truncated()).isTrue();
+        assertThat(resolve(fixture.startPlugin("forward . " + upstream.address())).truncated()).isTrue();
     }
 }

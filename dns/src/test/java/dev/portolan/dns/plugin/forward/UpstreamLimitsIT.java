@@ -2,7 +2,7 @@ package dev.portolan.dns.plugin.forward;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.dns.upstream.Question;
+import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 class UpstreamLimitsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTrickledAnswerTimesOut(boolean https) throws Exception {
+    void tricklingResponseTimesOut(boolean https) throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var socket = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket upstream = server.accept();
@@ -38,9 +38,9 @@ class UpstreamLimitsIT {
             var bytes =
                     new PrintStream(upstream.getOutputStream(), true, StandardCharsets.US_ASCII);
             var _ = timer.scheduleAtFixedRate(() -> bytes.print('x'), 0, 10, TimeUnit.MILLISECONDS);
-            Connection connection =
-                    https ? new HttpsConnection(socket, "x", true) : new StreamConnection(socket);
-            assertThatThrownBy(() -> ask(connection, Duration.ofMillis(200)))
+            UpstreamConnection connection =
+                    https ? new HttpsUpstreamConnection(socket, "x", true) : new TcpUpstreamConnection(socket);
+            assertThatThrownBy(() -> sendQuery(connection, Duration.ofMillis(200)))
                     .isInstanceOf(SocketTimeoutException.class);
         }
     }
@@ -51,7 +51,7 @@ class UpstreamLimitsIT {
         "a: b|, 200, too many headers",
         "content-length: 65536||, 1, 65536 bytes"
     })
-    void anOversizedHttpAnswerIsRefused(String part, int times, String message) throws Exception {
+    void rejectsOversizedHttpResponse(String part, int times, String message) throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var socket = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket upstream = server.accept()) {
@@ -61,12 +61,12 @@ class UpstreamLimitsIT {
                                     .replace("|", "\r\n")
                                     .getBytes(StandardCharsets.US_ASCII));
             assertThatThrownBy(() ->
-                            ask(new HttpsConnection(socket, "x", true), Duration.ofSeconds(30)))
+                            sendQuery(new HttpsUpstreamConnection(socket, "x", true), Duration.ofSeconds(30)))
                     .hasMessageContaining(message);
         }
     }
 
-    private static void ask(Connection connection, Duration timeout) throws IOException {
-        connection.ask(Question.of(Query.of(DomainName.ROOT, RecordType.A), 1), timeout, "test");
+    private static void sendQuery(UpstreamConnection connection, Duration timeout) throws IOException {
+        connection.exchange(UpstreamQuery.of(Query.of(DomainName.ROOT, RecordType.A), 1), timeout, "test");
     }
 }

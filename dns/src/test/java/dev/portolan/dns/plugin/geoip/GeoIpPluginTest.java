@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.Plugins;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.CorefilePlugins;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
@@ -29,13 +29,13 @@ import java.util.Optional;
 class GeoIpPluginTest {
     private static final Query QUERY = Query.of(DomainName.parse("www.example."), RecordType.A);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path file;
 
     @BeforeEach
     void writeDatabase() throws IOException {
-        file = folder.resolve("city.mmdb");
-        DatabaseFile.write(
+        file = directory.resolve("city.mmdb");
+        MaxMindDbWriter.write(
                 file,
                 81,
                 Map.of(
@@ -47,16 +47,16 @@ class GeoIpPluginTest {
                         "autonomous_system_number", 64496));
     }
 
-    private Request described(String options, String client, Query query) {
+    private Request requestWithMetadata(String options, String client, Query query) {
         Request request =
-                Requests.from(InetAddress.ofLiteral(client), query, Request.Whole.NOTHING);
-        Plugins.of("geoip", "geoip " + file + " {\n" + options + "\n}").describe(request);
+                DnsTestRequests.from(InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
+        CorefilePlugins.of("geoip", "geoip " + file + " {\n" + options + "\n}").addMetadata(request);
         return request;
     }
 
     @Test
-    void labelsHaveWhatTheDatabaseKnows() {
-        Request request = described("", "81.2.69.142", QUERY);
+    void exposesDatabaseFieldsAsMetadata() {
+        Request request = requestWithMetadata("", "81.2.69.142", QUERY);
 
         Map.of(
                         "geoip/city/name", "Cambridge",
@@ -72,40 +72,40 @@ class GeoIpPluginTest {
     }
 
     @Test
-    void anAddressThatIsNotInItHasNoCountry() {
-        assertThat(described("", "82.2.69.142", QUERY).metadata().get("geoip/country/code"))
+    void unknownAddressHasEmptyCountry() {
+        assertThat(requestWithMetadata("", "82.2.69.142", QUERY).metadata().get("geoip/country/code"))
                 .contains("");
-        assertThat(described("", "2001:db8::1", QUERY).metadata().get("geoip/country/code"))
+        assertThat(requestWithMetadata("", "2001:db8::1", QUERY).metadata().get("geoip/country/code"))
                 .contains("");
     }
 
     @Test
-    void takesTheNetworkThatAResolverNamesWhereItIsTold() {
+    void usesClientSubnetOnlyWhenConfigured() {
         var subnet = new EdnsOption(EdnsOption.CLIENT_SUBNET, new byte[] {0, 1, 24, 0, 81, 2, 69});
-        Query query = QUERY.with(Optional.of(new Query.Edns(1232, 0, false, List.of(subnet))));
+        Query query = QUERY.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(subnet))));
 
         assertThat(
-                        described("edns-subnet", "127.0.0.1", query)
+                        requestWithMetadata("edns-subnet", "127.0.0.1", query)
                                 .metadata()
                                 .get("geoip/country/code"))
                 .contains("GB");
-        assertThat(described("", "127.0.0.1", query).metadata().get("geoip/country/code"))
+        assertThat(requestWithMetadata("", "127.0.0.1", query).metadata().get("geoip/country/code"))
                 .contains("");
     }
 
     @Test
-    void aFileThatIsNoDatabaseIsAProblem() throws IOException {
-        Path other = Files.writeString(folder.resolve("other"), "something else");
+    void rejectsMissingOrInvalidDatabase() throws IOException {
+        Path notADatabase = Files.writeString(directory.resolve("other"), "something else");
 
-        for (Path wrong : List.of(other, folder.resolve("nowhere"))) {
+        for (Path invalidPath : List.of(notADatabase, directory.resolve("nowhere"))) {
             assertThat(
                             DnsServer.check(
-                                    Corefile.parse(".:0 {\ngeoip " + wrong + "\n}"),
+                                    Corefile.parse(".:0 {\ngeoip " + invalidPath + "\n}"),
                                     DnsOptions.DEFAULT))
-                    .extracting(Problem::message)
+                    .extracting(CorefileProblem::message)
                     .singleElement()
                     .asString()
-                    .startsWith("plugin/geoip: failed to open database file " + wrong);
+                    .startsWith("plugin/geoip: failed to open database file " + invalidPath);
         }
     }
 }

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Fleet;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
-import dev.portolan.dns.plugin.geoip.DatabaseFile;
+import dev.portolan.dns.fixture.DnsTestFederation;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.plugin.geoip.MaxMindDbWriter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -32,30 +32,30 @@ import java.util.SplittableRandom;
  */
 @Timeout(60)
 class GlobalNameIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void clientsAreSentToTheMembersForTheirCountryOrContinentWhileThoseAreHealthy()
+    void geoFallsBackFromCountryToContinentToDefaultCluster()
             throws Exception {
-        Path database = folder.resolve("country.mmdb");
-        DatabaseFile.write(
+        Path database = directory.resolve("country.mmdb");
+        MaxMindDbWriter.write(
                 database,
                 81,
                 Map.of(
                         "country", Map.of("iso_code", "GB"),
                         "continent", Map.of("code", "EU")));
-        var store = new MemoryStore();
+        var store = new DnsTestStore();
         store.put(
                 ResourceType.ZONE_DELEGATIONS,
                 Document.parse(
                         """
                         {"metadata": {"name": "shop"}, "spec": {"zone": "example.org", "namespaces": ["shop"]}}
                         """));
-        var fleet = new Fleet(store);
+        var dnsTestFederation = new DnsTestFederation(store);
         for (String member : List.of("fra", "lon", "tyo")) {
-            fleet.member(member, "10.0.0.0/8", true, "");
+            dnsTestFederation.member(member, "10.0.0.0/8", true, "");
         }
-        fleet.export("shop", "web")
+        dnsTestFederation.export("shop", "web")
                 .clusterIp("shop", "web", "fra", "", "192.0.2.1", 1)
                 .clusterIp("shop", "web", "lon", "", "192.0.2.2", 1)
                 .clusterIp("shop", "web", "tyo", "", "192.0.2.3", 1);
@@ -89,27 +89,27 @@ class GlobalNameIT {
                         () -> Instant.EPOCH,
                         new SplittableRandom(1))) {
             int port = server.addresses().values().iterator().next().getPort();
-            await().until(() -> server.unready().isEmpty());
+            await().until(() -> server.unreadyPlugins().isEmpty());
 
-            assertThat(ask(port, "81.2.3.0/24"))
+            assertThat(digFromSubnet(port, "81.2.3.0/24"))
                     .contains("shop.example.org. 30 IN A 192.0.2.2")
                     .contains("; CLIENT-SUBNET: 81.2.3.0/24/24")
                     .noneMatch(line -> line.contains("IN A 192.0.2.1"));
-            assertThat(ask(port, "82.2.3.0/24")).contains("shop.example.org. 30 IN A 192.0.2.3");
+            assertThat(digFromSubnet(port, "82.2.3.0/24")).contains("shop.example.org. 30 IN A 192.0.2.3");
 
-            fleet.member("lon", "10.0.0.0/8", false, "");
+            dnsTestFederation.member("lon", "10.0.0.0/8", false, "");
             await().untilAsserted(() ->
-                    assertThat(ask(port, "81.2.3.0/24"))
+                    assertThat(digFromSubnet(port, "81.2.3.0/24"))
                             .as("falls back to the cluster for Europe when London is not ready")
                             .contains("shop.example.org. 30 IN A 192.0.2.1"));
-            fleet.member("fra", "10.0.0.0/8", false, "");
+            dnsTestFederation.member("fra", "10.0.0.0/8", false, "");
             await().untilAsserted(() ->
-                    assertThat(ask(port, "81.2.3.0/24"))
+                    assertThat(digFromSubnet(port, "81.2.3.0/24"))
                             .contains("shop.example.org. 30 IN A 192.0.2.3"));
         }
     }
 
-    private static List<String> ask(int port, String subnet) throws Exception {
-        return Tool.dig(port, "+subnet=" + subnet, "shop.example.org");
+    private static List<String> digFromSubnet(int port, String subnet) throws Exception {
+        return DnsTools.dig(port, "+subnet=" + subnet, "shop.example.org");
     }
 }

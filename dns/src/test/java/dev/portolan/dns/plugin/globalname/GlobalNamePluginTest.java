@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.discovery.CatalogBuilder;
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Services;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -66,7 +66,7 @@ final class GlobalNamePluginTest {
     }
 
     /** Stores one DNSEndpoint for each line of the form {@code NAME TYPE DATA}. */
-    private void records(String... lines) {
+    private void putRecords(String... lines) {
         for (String line : lines) {
             String[] words = line.split(" ", 3);
             var endpoint =
@@ -87,11 +87,11 @@ final class GlobalNamePluginTest {
         }
     }
 
-    private Reply ask(String labels, int type) {
-        return ask(labels + ".example.org.", type, "10.1.1.1");
+    private Reply resolve(String labels, int type) {
+        return resolve(labels + ".example.org.", type, "10.1.1.1");
     }
 
-    private static List<String> data(List<ResourceRecord> records) {
+    private static List<String> rdata(List<ResourceRecord> records) {
         return records.stream().map(record -> record.toRecord().rdataToString()).toList();
     }
 
@@ -107,7 +107,7 @@ final class GlobalNamePluginTest {
                                         .formatted(name, namespace, json))));
     }
 
-    private void member(String name, boolean ready, String taints) {
+    private void putMember(String name, boolean ready, String taints) {
         put(
                 ResourceType.MEMBER_CLUSTERS,
                 Namespace.NONE,
@@ -120,36 +120,36 @@ final class GlobalNamePluginTest {
                         .formatted(taints, ready ? "True" : "False"));
     }
 
-    private void federation() {
-        for (Map.Entry<String, Integer> one :
+    private void exportFromThreeClusters() {
+        for (Map.Entry<String, Integer> entry :
                 new TreeMap<>(Map.of("fra", 1, "lon", 2, "tyo", 3)).entrySet()) {
-            member(one.getKey(), true, "");
+            putMember(entry.getKey(), true, "");
             put(
                     ResourceType.MEMBER_SERVICES,
                     SHOP,
-                    "web." + one.getKey(),
+                    "web." + entry.getKey(),
                     """
                     "spec": {"service": "web", "cluster": "%s", "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
                      "gatewayAddresses": ["192.0.2.%d"], "endpoints": [{"address": "10.0.0.1", "ready": true}]}\
                     """
-                            .formatted(one.getKey(), one.getValue()));
+                            .formatted(entry.getKey(), entry.getValue()));
         }
         put(ResourceType.SERVICE_EXPORTS, SHOP, "web", "\"spec\": {}");
     }
 
-    private void name(String object, String hostname, String more) {
+    private void putGlobalName(String objectName, String hostname, String extraSpec) {
         put(
                 ResourceType.GLOBAL_NAMES,
                 SHOP,
-                object,
+                objectName,
                 "\"spec\": {\"hostname\": \"%s\", \"service\": \"web\"%s}"
-                        .formatted(hostname, more));
+                        .formatted(hostname, extraSpec));
     }
 
-    private Reply ask(String name, int type, String client) {
+    private Reply resolve(String name, int type, String client) {
         ServiceCatalog catalog = builder.build(new Revision(revision));
         var services =
-                new Services(
+                new PluginServices(
                         () -> Optional.of(catalog),
                         ClientLocation.anywhere(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
@@ -167,77 +167,77 @@ final class GlobalNamePluginTest {
                                 fallthrough),
                         services);
         var server =
-                new Request.Whole() {
+                new Request.InternalResolver() {
                     @Override
-                    public Reply answer(Query query, Request.Arrival arrival, int depth) {
+                    public Reply resolve(Query query, Request.ConnectionInfo connectionInfo, int depth) {
                         return plugin.serve(
                                 new Request(
                                         query,
-                                        arrival,
+                                        connectionInfo,
                                         DomainName.ROOT,
-                                        new Metadata(),
+                                        new QueryMetadata(),
                                         depth,
                                         this),
                                 _ -> Reply.failure(ResponseCode.REFUSED, "next", ""));
                     }
                 };
         Query query = Query.of(DomainName.parse(name), type);
-        return server.answer(
-                query, Requests.from(InetAddress.ofLiteral(client), query, server).arrival(), 0);
+        return server.resolve(
+                query, DnsTestRequests.from(InetAddress.ofLiteral(client), query, server).connectionInfo(), 0);
     }
 
-    private List<Integer> hosts(String name, String client) {
-        return ask(name, RecordType.A, client).answers().stream()
+    private List<Integer> lastOctets(String name, String client) {
+        return resolve(name, RecordType.A, client).answers().stream()
                 .map(record -> (int) record.dataCopy()[3])
                 .toList();
     }
 
     @Test
-    void failsOverInTheOrderOfTheListAndBack() {
-        federation();
-        name(
+    void failoverFollowsMemberOrder() {
+        exportFromThreeClusters();
+        putGlobalName(
                 "web",
                 "Shop.Example.org",
                 ", \"strategy\": \"Failover\", \"members\": [{\"cluster\": \"tyo\"}, {\"cluster\":"
                         + " \"fra\"}]");
-        assertThat(hosts("shop.example.org.", "10.1.1.1")).containsExactly(3);
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1")).containsExactly(3);
 
-        member("tyo", false, "");
-        assertThat(hosts("shop.example.org.", "10.1.1.1")).containsExactly(1);
-        member("fra", false, "");
-        assertThat(hosts("shop.example.org.", "10.1.1.1"))
+        putMember("tyo", false, "");
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1")).containsExactly(1);
+        putMember("fra", false, "");
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1"))
                 .as("serves the last known address when no listed cluster is ready")
                 .containsExactly(3);
-        member("tyo", true, "{\"key\": \"portolan.dev/drained\", \"effect\": \"NoExecute\"}");
-        member("fra", true, "");
-        assertThat(hosts("shop.example.org.", "10.1.1.1")).as("tyo is drained").containsExactly(1);
+        putMember("tyo", true, "{\"key\": \"portolan.dev/drained\", \"effect\": \"NoExecute\"}");
+        putMember("fra", true, "");
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1")).as("tyo is drained").containsExactly(1);
     }
 
     @Test
-    void aNetworkStaysWithItsMemberWhenAnotherOneGoes() {
-        federation();
-        name("web", "shop.example.org", ", \"strategy\": \"Sticky\"");
+    void stickyKeepsSubnetOnItsClusterWhenAnotherFails() {
+        exportFromThreeClusters();
+        putGlobalName("web", "shop.example.org", ", \"strategy\": \"Sticky\"");
         Map<String, List<Integer>> before = new TreeMap<>();
         for (int network = 0; network < 60; network++) {
             String client = "10.0." + network + ".7";
-            before.put(client, hosts("shop.example.org.", client));
-            assertThat(hosts("shop.example.org.", "10.0." + network + ".99"))
+            before.put(client, lastOctets("shop.example.org.", client));
+            assertThat(lastOctets("shop.example.org.", "10.0." + network + ".99"))
                     .isEqualTo(before.get(client));
         }
         assertThat(before.values().stream().distinct()).hasSize(3);
 
-        member("lon", false, "");
-        before.forEach((client, hosts) -> {
-            if (!hosts.equals(List.of(2))) {
-                assertThat(hosts("shop.example.org.", client)).isEqualTo(hosts);
+        putMember("lon", false, "");
+        before.forEach((client, lastOctets) -> {
+            if (!lastOctets.equals(List.of(2))) {
+                assertThat(lastOctets("shop.example.org.", client)).isEqualTo(lastOctets);
             }
         });
     }
 
     @Test
-    void weightsSayHowOftenAMemberIsAnswered() {
-        federation();
-        name(
+    void weightedSelectsClustersInProportionToWeight() {
+        exportFromThreeClusters();
+        putGlobalName(
                 "web",
                 "shop.example.org",
                 ", \"strategy\": \"Weighted\", \"members\": [{\"cluster\": \"fra\", \"weight\": 9},"
@@ -245,25 +245,25 @@ final class GlobalNamePluginTest {
         ServiceCatalog catalog = builder.build(new Revision(revision));
         var name = catalog.globalNames().service("shop.example.org").orElseThrow();
         Random random = new Random(1);
-        long first =
+        long fraCount =
                 java.util.stream.IntStream.range(0, 1_000)
                         .filter(i ->
-                                dev.portolan.discovery.GlobalNameAnswer.addresses(
+                                dev.portolan.discovery.GlobalNameBalancer.addresses(
                                                 name.spec(),
                                                 catalog.candidates(
                                                         name,
                                                         ClientLocation.anywhere(),
-                                                        dev.portolan.discovery.Preference.ANY),
+                                                        dev.portolan.discovery.RoutingPreference.ANY),
                                                 new byte[4],
-                                                GlobalName.Place.UNKNOWN,
+                                                GlobalName.GeoLocation.UNKNOWN,
                                                 random)
                                         .equals(List.of("192.0.2.1")))
                         .count();
-        assertThat(first).isBetween(870L, 930L);
+        assertThat(fraCount).isBetween(870L, 930L);
     }
 
     @Test
-    void answersWhatExternalDnsUsersWrite() {
+    void servesDnsEndpointRecords() {
         put(
                 ResourceType.DNS_ENDPOINTS,
                 SHOP,
@@ -275,50 +275,50 @@ final class GlobalNamePluginTest {
                   {"dnsName": "www.example.org", "recordType": "CNAME", "targets": ["mail.example.org"]},
                   {"dnsName": "bad.example.org", "recordType": "A", "targets": ["no address"]}]}\
                 """);
-        assertThat(ask("mail.example.org.", RecordType.A, "10.1.1.1").answers())
+        assertThat(resolve("mail.example.org.", RecordType.A, "10.1.1.1").answers())
                 .singleElement()
                 .satisfies(record -> assertThat(record.ttl()).isEqualTo(60));
-        assertThat(ask("example.org.", RecordType.MX, "10.1.1.1").answers()).hasSize(1);
-        assertThat(ask("www.example.org.", RecordType.A, "10.1.1.1").answers())
+        assertThat(resolve("example.org.", RecordType.MX, "10.1.1.1").answers()).hasSize(1);
+        assertThat(resolve("www.example.org.", RecordType.A, "10.1.1.1").answers())
                 .extracting(ResourceRecord::type)
                 .containsExactly(RecordType.CNAME, RecordType.A);
-        assertThat(ask("bad.example.org.", RecordType.A, "10.1.1.1").answers()).isEmpty();
+        assertThat(resolve("bad.example.org.", RecordType.A, "10.1.1.1").answers()).isEmpty();
     }
 
     @Test
-    void theZoneIsOneWithoutGaps() {
-        federation();
-        name("web", "a.b.example.org", "");
-        name("later", "a.b.example.org", ", \"strategy\": \"Sticky\"");
-        assertThat(hosts("A.b.example.org.", "10.1.1.1")).as("the older GlobalName wins").hasSize(3);
-        assertThat(ask("b.example.org.", RecordType.A, "10.1.1.1").code())
+    void servesEmptyNonTerminalsNegativeAnswersAndNsRecords() {
+        exportFromThreeClusters();
+        putGlobalName("web", "a.b.example.org", "");
+        putGlobalName("later", "a.b.example.org", ", \"strategy\": \"Sticky\"");
+        assertThat(lastOctets("A.b.example.org.", "10.1.1.1")).as("the older GlobalName wins").hasSize(3);
+        assertThat(resolve("b.example.org.", RecordType.A, "10.1.1.1").code())
                 .as("an empty non-terminal")
                 .isEqualTo(ResponseCode.NOERROR);
-        assertThat(ask("c.example.org.", RecordType.A, "10.1.1.1").code())
+        assertThat(resolve("c.example.org.", RecordType.A, "10.1.1.1").code())
                 .isEqualTo(ResponseCode.NXDOMAIN);
-        assertThat(ask("a.b.example.org.", RecordType.MX, "10.1.1.1").authority()).hasSize(1);
-        Reply delegation = ask("example.org.", RecordType.NS, "10.1.1.1");
+        assertThat(resolve("a.b.example.org.", RecordType.MX, "10.1.1.1").authority()).hasSize(1);
+        Reply delegation = resolve("example.org.", RecordType.NS, "10.1.1.1");
         assertThat(delegation.answers()).hasSize(1);
         assertThat(delegation.additional()).as("glue").hasSize(1);
-        assertThat(hosts("ns1.example.org.", "10.1.1.1")).containsExactly(53);
-        assertThat(ask("other.net.", RecordType.A, "10.1.1.1").source()).isEqualTo("next");
+        assertThat(lastOctets("ns1.example.org.", "10.1.1.1")).containsExactly(53);
+        assertThat(resolve("other.net.", RecordType.A, "10.1.1.1").source()).isEqualTo("next");
     }
 
     @Test
-    void longTextIsSplitIntoStrings() {
-        records(
+    void splitsLongTxtDataIntoStrings() {
+        putRecords(
                 "bare TXT " + "x".repeat(500),
                 "quoted TXT \"" + "x".repeat(256) + "\" \"y\"",
                 "odd TXT say \"é\"; now");
         String full = "x".repeat(255);
-        assertThat(strings("bare")).containsExactly(full, "x".repeat(245));
-        assertThat(strings("quoted")).containsExactly(full, "x", "y");
-        assertThat(strings("odd")).containsExactly("say \"é\"; now");
+        assertThat(txtStrings("bare")).containsExactly(full, "x".repeat(245));
+        assertThat(txtStrings("quoted")).containsExactly(full, "x", "y");
+        assertThat(txtStrings("odd")).containsExactly("say \"é\"; now");
     }
 
-    private List<String> strings(String name) {
+    private List<String> txtStrings(String name) {
         ByteBuffer data =
-                ByteBuffer.wrap(ask(name, RecordType.TXT).answers().getFirst().dataCopy());
+                ByteBuffer.wrap(resolve(name, RecordType.TXT).answers().getFirst().dataCopy());
         List<String> strings = new ArrayList<>();
         while (data.hasRemaining()) {
             byte[] string = new byte[Byte.toUnsignedInt(data.get())];
@@ -330,78 +330,78 @@ final class GlobalNamePluginTest {
 
     @Test
     void aWildcardCoversOnlyNamesThatDoNotExistAndAreNotDelegated() {
-        records("*.apps A 192.0.2.7", "a.b.apps TXT here");
+        putRecords("*.apps A 192.0.2.7", "a.b.apps TXT here");
         delegate("team.apps.example.org", "team");
-        assertThat(data(ask("x.Y.apps", RecordType.A).answers())).containsExactly("192.0.2.7");
-        assertThat(ask("x.apps", RecordType.MX).code()).isEqualTo(ResponseCode.NOERROR);
-        assertThat(ask("b.apps", RecordType.A).answers()).isEmpty();
-        assertThat(ask("x.b.apps", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
-        assertThat(ask("x.team.apps", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(rdata(resolve("x.Y.apps", RecordType.A).answers())).containsExactly("192.0.2.7");
+        assertThat(resolve("x.apps", RecordType.MX).code()).isEqualTo(ResponseCode.NOERROR);
+        assertThat(resolve("b.apps", RecordType.A).answers()).isEmpty();
+        assertThat(resolve("x.b.apps", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(resolve("x.team.apps", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
     }
 
     @Test
-    void cutsReferAndSubstitute() {
-        records(
+    void servesReferralsAndDnameSubstitutions() {
+        putRecords(
                 "sub NS ns.sub.example.org",
                 "ns.sub A 192.0.2.8",
                 "old DNAME new.example.org",
                 "a.new A 192.0.2.9");
-        Reply referral = ask("x.sub", RecordType.A);
+        Reply referral = resolve("x.sub", RecordType.A);
         assertThat(referral.authoritative()).isFalse();
-        assertThat(data(referral.authority())).containsExactly("ns.sub.example.org.");
-        assertThat(data(referral.additional())).containsExactly("192.0.2.8");
-        assertThat(ask("sub", RecordType.DS).authoritative()).isTrue();
-        assertThat(data(ask("a.old", RecordType.A).answers()))
+        assertThat(rdata(referral.authority())).containsExactly("ns.sub.example.org.");
+        assertThat(rdata(referral.additional())).containsExactly("192.0.2.8");
+        assertThat(resolve("sub", RecordType.DS).authoritative()).isTrue();
+        assertThat(rdata(resolve("a.old", RecordType.A).answers()))
                 .containsExactly("new.example.org.", "a.new.example.org.", "192.0.2.9");
     }
 
     @Test
-    void aliasLoopsEnd() {
-        records(
+    void aliasLoopsReturnServfailAndDanglingCnameReturnsNxdomain() {
+        putRecords(
                 "a CNAME b.example.org",
                 "b CNAME a.example.org",
                 "d DNAME d.d.example.org",
                 "gone CNAME nothing.example.org");
-        assertThat(ask("a", RecordType.A).code()).isEqualTo(ResponseCode.SERVFAIL);
-        assertThat(ask("x.d", RecordType.A).code()).isEqualTo(ResponseCode.SERVFAIL);
-        assertThat(ask("gone", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(resolve("a", RecordType.A).code()).isEqualTo(ResponseCode.SERVFAIL);
+        assertThat(resolve("x.d", RecordType.A).code()).isEqualTo(ResponseCode.SERVFAIL);
+        assertThat(resolve("gone", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
     }
 
     @Test
-    void setsOfOneNameAreMerged() {
-        records(
+    void mergesRecordSetsOfSameName() {
+        putRecords(
                 "a A 192.0.2.1",
                 "a A 192.0.2.2",
                 "a A 192.0.2.1",
                 "c CNAME blue.net",
                 "c CNAME green.net");
-        assertThat(data(ask("a", RecordType.A).answers()))
+        assertThat(rdata(resolve("a", RecordType.A).answers()))
                 .containsExactly("192.0.2.1", "192.0.2.2");
-        assertThat(data(ask("c", RecordType.CNAME).answers())).containsExactly("blue.net.");
+        assertThat(rdata(resolve("c", RecordType.CNAME).answers())).containsExactly("blue.net.");
     }
 
     @Test
-    void aGlobalNameHasOtherRecordsAndAliases() {
-        federation();
-        name("web", "shop.example.org", "");
-        records("shop TXT hello", "www CNAME shop.example.org");
-        assertThat(ask("shop", RecordType.TXT).answers()).hasSize(1);
-        assertThat(ask("www", RecordType.A).clientOnly()).as("a CNAME to a GlobalName is client-specific").isTrue();
+    void globalNameCoexistsWithOtherRecordsAndCanBeCnameTarget() {
+        exportFromThreeClusters();
+        putGlobalName("web", "shop.example.org", "");
+        putRecords("shop TXT hello", "www CNAME shop.example.org");
+        assertThat(resolve("shop", RecordType.TXT).answers()).hasSize(1);
+        assertThat(resolve("www", RecordType.A).isClientSpecific()).as("a CNAME to a GlobalName is client-specific").isTrue();
     }
 
     @Test
     void aTenantShadowsNeitherForwardedNamesNorNameServers() {
         fallthrough = Optional.of(List.of(DomainName.ROOT));
         delegate("bank.example.org", "bank");
-        records("a.www A 192.0.2.6", "login.bank A 192.0.2.6", "ns1 A 192.0.2.6");
-        assertThat(ask("www", RecordType.A).source()).isEqualTo("next");
-        assertThat(ask("login.bank", RecordType.A).source()).isEqualTo("next");
-        assertThat(data(ask("ns1", RecordType.A).answers())).containsExactly("192.0.2.53");
+        putRecords("a.www A 192.0.2.6", "login.bank A 192.0.2.6", "ns1 A 192.0.2.6");
+        assertThat(resolve("www", RecordType.A).source()).isEqualTo("next");
+        assertThat(resolve("login.bank", RecordType.A).source()).isEqualTo("next");
+        assertThat(rdata(resolve("ns1", RecordType.A).answers())).containsExactly("192.0.2.53");
     }
 
     @Test
-    void hugeWeightsAndGatewaysWithHostNamesStillAnswer() {
-        federation();
+    void toleratesHugeWeightsAndHostNameGateways() {
+        exportFromThreeClusters();
         put(
                 ResourceType.MEMBER_SERVICES,
                 SHOP,
@@ -410,15 +410,15 @@ final class GlobalNamePluginTest {
                 "spec": {"service": "web", "cluster": "tyo", "gatewayAddresses": ["lb.example.net"],
                          "endpoints": [{"address": "10.0.0.1", "ready": true}]}
                 """);
-        name("all", "all.example.org", "");
-        name(
+        putGlobalName("all", "all.example.org", "");
+        putGlobalName(
                 "one",
                 "one.example.org",
                 """
                 , "strategy": "Weighted",
                 "members": [{"cluster": "fra", "weight": 2147483647}, {"cluster": "lon"}]
                 """);
-        assertThat(hosts("all.example.org.", "10.1.1.1")).containsExactly(1, 2);
-        assertThat(hosts("one.example.org.", "10.1.1.1")).containsExactly(1);
+        assertThat(lastOctets("all.example.org.", "10.1.1.1")).containsExactly(1, 2);
+        assertThat(lastOctets("one.example.org.", "10.1.1.1")).containsExactly(1);
     }
 }

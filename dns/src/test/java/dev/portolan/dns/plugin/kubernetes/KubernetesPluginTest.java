@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.Chain;
-import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.dns.fixture.TestPluginChain;
+import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -29,8 +29,8 @@ import java.util.List;
  * Tests behavior of the {@code kubernetes} plugin that the CoreDNS conformance cases do not cover.
  */
 class KubernetesPluginTest {
-    private static final ClusterFixture CLUSTER =
-            new ClusterFixture()
+    private static final ClusterDnsFixture CLUSTER =
+            new ClusterDnsFixture()
                     .namespace("shop")
                     .object("Service", "shop/db", "{spec:{clusterIPs:['None']}}")
                     .object(
@@ -92,9 +92,9 @@ class KubernetesPluginTest {
                     one.shop.svc.cluster.local         | A   | NOERROR
                     lost.shop.svc.cluster.local        | A   | NOERROR
                     """)
-    void answers(String name, String type, String expected) {
-        Chain chain =
-                Chain.of(
+    void resolvesLocalImportedAndReverseNames(String name, String type, String expected) {
+        TestPluginChain chain =
+                TestPluginChain.of(
                         """
                         . {
                             bind 127.0.0.1
@@ -105,26 +105,26 @@ class KubernetesPluginTest {
                         }
                         """,
                         CLUSTER.source(),
-                        Chain::handedOn);
+                        TestPluginChain::fallthroughReply);
 
-        Reply reply = chain.ask(Query.of(DomainName.parse(name), Type.value(type)));
+        Reply reply = chain.query(Query.of(DomainName.parse(name), Type.value(type)));
 
-        String found =
+        String actual =
                 reply.answers().isEmpty()
                         ? ResponseCode.name(reply.code())
-                        : data(reply.answers().getFirst());
-        assertThat(found).isEqualTo(expected);
+                        : lastField(reply.answers().getFirst());
+        assertThat(actual).isEqualTo(expected);
     }
 
-    private static String data(ResourceRecord record) {
+    private static String lastField(ResourceRecord record) {
         String[] words = record.toString().split("\\s+");
         return words[words.length - 1];
     }
 
     @Test
-    void anAliasOfANameThatIsNotThereIsHandedOn() {
-        Chain chain =
-                Chain.of(
+    void missingExternalNameTargetFallsThrough() {
+        TestPluginChain chain =
+                TestPluginChain.of(
                         ". {\nkubernetes cluster.local {\nfallthrough\n}\n}",
                         CLUSTER.source(),
                         request ->
@@ -137,31 +137,31 @@ class KubernetesPluginTest {
                                                         new byte[] {10, 9, 9, 9})),
                                         List.of()));
 
-        Reply reply = chain.ask(Query.of(DomainName.parse("lost.shop.svc.cluster.local."), Type.A));
+        Reply reply = chain.query(Query.of(DomainName.parse("lost.shop.svc.cluster.local."), Type.A));
 
         assertThat(reply.answers())
-                .extracting(KubernetesPluginTest::data)
+                .extracting(KubernetesPluginTest::lastField)
                 .containsExactly("gone.shop.svc.cluster.local.", "10.9.9.9");
     }
 
     @Test
-    void isReadyWhenTheClusterHasBeenRead() {
+    void becomesReadyAfterInitialSync() {
         String corefile = ". {\nkubernetes cluster.local {\nstartup_timeout 0s\n}\n}";
 
-        assertThat(Chain.of(corefile, KubernetesSource.NONE, Chain::handedOn).unready())
+        assertThat(TestPluginChain.of(corefile, KubernetesSource.NONE, TestPluginChain::fallthroughReply).unreadyPlugins())
                 .containsExactly("kubernetes");
-        assertThat(Chain.of(corefile, CLUSTER.source(), Chain::handedOn).unready()).isEmpty();
+        assertThat(TestPluginChain.of(corefile, CLUSTER.source(), TestPluginChain::fallthroughReply).unreadyPlugins()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"kubernetes", "k8s_external", "autopath"})
-    void theManualsExampleCanBeServed(String plugin) throws IOException {
-        String[] parts = manual(plugin).split("## Examples\\s*~~~\\n|~~~\\s*$");
+    void manualPageExampleIsValid(String plugin) throws IOException {
+        String[] parts = readManualPage(plugin).split("## Examples\\s*~~~\\n|~~~\\s*$");
 
         assertThat(DnsServer.check(Corefile.parse(parts[1]), DnsOptions.DEFAULT)).isEmpty();
     }
 
-    private static String manual(String plugin) throws IOException {
+    private static String readManualPage(String plugin) throws IOException {
         return Files.readString(
                 Path.of("src/main/java/dev/portolan/dns/plugin", plugin, "README.md"));
     }

@@ -3,10 +3,10 @@ package dev.portolan.dns.plugin.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.fixture.Chain;
-import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.dns.fixture.TestPluginChain;
+import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 /**
  * Replays the live-cluster tests of coredns/ci, and the examples of the Kubernetes DNS specification 1.1.0 and KEP-1645, against in-memory fixtures.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LiveClusterConformanceTest {
     private static final Map<String, String> EXCLUDED =
-            Cases.exclusions("kubernetes-live-excluded.txt");
+            ConformanceCases.exclusions("kubernetes-live-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final DomainName EXAMPLE = DomainName.parse("example.net.");
-    private static final Chain CLUSTER =
-            Chain.of(
+    private static final TestPluginChain CI_CHAIN =
+            TestPluginChain.of(
                     """
                     . {
                         autopath @kubernetes
@@ -44,10 +44,10 @@ class LiveClusterConformanceTest {
                         }
                     }
                     """,
-                    testedCluster().source(),
-                    LiveClusterConformanceTest::outside);
-    private static final Chain SPECIFICATION =
-            Chain.of(
+                    ciCluster().source(),
+                    LiveClusterConformanceTest::stubUpstream);
+    private static final TestPluginChain SPECIFICATION_CHAIN =
+            TestPluginChain.of(
                     """
                     . {
                         kubernetes cluster.local clusterset.local in-addr.arpa {
@@ -55,11 +55,11 @@ class LiveClusterConformanceTest {
                         }
                     }
                     """,
-                    specifiedCluster().source(),
-                    Chain::handedOn);
+                    specificationCluster().source(),
+                    TestPluginChain::fallthroughReply);
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "dns-cases.json",
                         json ->
                                 json.path("fixture").asText().equals("ci.dns-test.yaml")
@@ -71,28 +71,28 @@ class LiveClusterConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void answersAsItShould(Case given) {
-        JsonNode json = given.json();
-        boolean completed = json.path("source").asText().contains("autopath_test");
+    void returnsExpectedResponse(Case testCase) {
+        JsonNode json = testCase.json();
+        boolean usesAutopath = json.path("source").asText().contains("autopath_test");
         String name = json.path("qname").asText();
         Query query =
                 Query.of(
-                        DomainName.parse(completed ? name + ".test-1.svc.cluster.local." : name),
+                        DomainName.parse(usesAutopath ? name + ".test-1.svc.cluster.local." : name),
                         Type.value(json.path("qtype").asText()));
 
         Reply reply =
-                (json.path("kind").asText().equals("spec") ? SPECIFICATION : CLUSTER).ask(query);
+                (json.path("kind").asText().equals("spec") ? SPECIFICATION_CHAIN : CI_CHAIN).query(query);
 
-        ExpectedAnswer.of(UpstreamTables.corrected(json)).check(query, reply);
+        ExpectedAnswer.of(CoreDnsCaseCorrections.apply(json)).check(query, reply);
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("dns-kubernetes-live", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("dns-kubernetes-live", PASSED.get(), EXCLUDED.size());
     }
 
-    private static Reply outside(Request request) {
+    private static Reply stubUpstream(Request request) {
         return request.query().name().equals(EXAMPLE)
                 ? Reply.answer(
                         "outside",
@@ -104,21 +104,21 @@ class LiveClusterConformanceTest {
     /**
  * Loads the manifests of coredns/ci, and adds the test client as a pod in {@code test-1}.
  */
-    private static ClusterFixture testedCluster() {
-        var cluster = new ClusterFixture();
+    private static ClusterDnsFixture ciCluster() {
+        var cluster = new ClusterDnsFixture();
         cluster.object("Pod", "test-1/client", "{status:{phase:'Running',podIP:'127.0.0.1'}}");
-        if (!Cases.present()) {
+        if (!ConformanceCases.present()) {
             return cluster;
         }
         JsonNode objects =
-                Cases.read("dns-fixtures.json").at("/fixtures/ci.dns-test.yaml/data/objects");
+                ConformanceCases.read("dns-fixtures.json").at("/fixtures/ci.dns-test.yaml/data/objects");
         for (JsonNode object : objects) {
             String path = object.path("namespace").asText() + "/" + object.path("name").asText();
             switch (object.path("kind").asText()) {
                 case "Namespace" -> cluster.namespace(object.path("name").asText());
                 case "Service" ->
                         cluster.object("Service", path, "{spec:" + object.path("spec") + "}");
-                case "Endpoints" -> cluster.object("EndpointSlice", path, slice(object));
+                case "Endpoints" -> cluster.object("EndpointSlice", path, toEndpointSlice(object));
                 default -> {
                     // Skip other kinds: only a real cluster assigns pod IPs.
                 }
@@ -127,7 +127,7 @@ class LiveClusterConformanceTest {
         return cluster;
     }
 
-    private static String slice(JsonNode endpoints) {
+    private static String toEndpointSlice(JsonNode endpoints) {
         JsonNode subset = endpoints.at("/raw/subsets/0");
         for (JsonNode address : subset.path("addresses")) {
             ((ObjectNode) address).putArray("addresses").add(address.path("ip").asText());
@@ -139,9 +139,9 @@ class LiveClusterConformanceTest {
                         subset.path("ports"));
     }
 
-    private static ClusterFixture specifiedCluster() {
+    private static ClusterDnsFixture specificationCluster() {
         String https = "ports:[{name:'https',protocol:'TCP',port:443}]";
-        return new ClusterFixture()
+        return new ClusterDnsFixture()
                 .namespace("default")
                 .namespace("test")
                 .object(

@@ -2,12 +2,12 @@ package dev.portolan.dns.plugin.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Chain;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.TestPluginChain;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -23,20 +23,20 @@ import java.util.List;
 /**
  * Checks zone transfers of a cluster zone against CoreDNS's.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TransferConformanceTest {
-    private static final Query ALL = Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
+    private static final Query AXFR_QUERY = Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
 
     @Test
-    void givesTheZoneThatCoreDnsGives() {
-        Reply reply = chain("transfer {\nto *\n}").ask(over(Transport.TCP));
+    void transfersSameRecordsAsCoreDns() {
+        Reply reply = chain("transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
 
         String zone =
-                Cases.read("dns-fixtures.json")
+                ConformanceCases.read("dns-fixtures.json")
                         .at("/fixtures/kubernetes.axfr/data/zone_text")
                         .asText();
         assertThat(reply.answers())
-                .extracting(TransferConformanceTest::text)
+                .extracting(TransferConformanceTest::format)
                 .containsExactlyInAnyOrderElementsOf(
                         zone.lines()
                                 .filter(line -> !line.isBlank())
@@ -47,21 +47,21 @@ class TransferConformanceTest {
     }
 
     @Test
-    void refusesWhereNobodyHasAgreed() {
-        assertThat(chain("").ask(over(Transport.TCP)).code()).isEqualTo(ResponseCode.REFUSED);
-        assertThat(chain("transfer {\nto *\n}").ask(over(Transport.UDP)).code())
+    void refusesAxfrWithoutTransferPluginOrOverUdp() {
+        assertThat(chain("").query(requestOver(DnsTransport.TCP)).code()).isEqualTo(ResponseCode.REFUSED);
+        assertThat(chain("transfer {\nto *\n}").query(requestOver(DnsTransport.UDP)).code())
                 .isEqualTo(ResponseCode.REFUSED);
     }
 
     /**
  * Formats a record as Go does, with zero groups in IPv6 addresses compressed.
  */
-    private static String text(ResourceRecord record) {
+    private static String format(ResourceRecord record) {
         return record.toString().replaceAll("\\s+", " ").replaceAll(":0(:0)+:", "::");
     }
 
-    private static Chain chain(String transfer) {
-        return Chain.of(
+    private static TestPluginChain chain(String transferDirective) {
+        return TestPluginChain.of(
                 """
                 . {
                     bind 10.0.0.10
@@ -71,22 +71,22 @@ class TransferConformanceTest {
                     %s
                 }
                 """
-                        .formatted(transfer),
-                ClusterFixture.of("kubernetes.serve", List.of("testns", "kube-system")).source(),
-                Chain::handedOn);
+                        .formatted(transferDirective),
+                ClusterDnsFixture.of("kubernetes.serve", List.of("testns", "kube-system")).source(),
+                TestPluginChain::fallthroughReply);
     }
 
-    private static Request over(Transport transport) {
-        Request request = Requests.of(ALL);
-        var arrival =
-                new Request.Arrival(
-                        request.client(), request.arrival().local(), transport, request.server());
+    private static Request requestOver(DnsTransport transport) {
+        Request request = DnsTestRequests.of(AXFR_QUERY);
+        var connectionInfo =
+                new Request.ConnectionInfo(
+                        request.client(), request.connectionInfo().local(), transport, request.server());
         return new Request(
                 request.query(),
-                arrival,
+                connectionInfo,
                 request.zone(),
                 request.metadata(),
                 request.depth(),
-                request.whole());
+                request.resolver());
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.plugin.log.LogFormat.Part;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.plugin.log.QueryLogFormat.Part;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -20,42 +20,42 @@ import java.util.stream.Stream;
 /**
  * Runs CoreDNS's test cases for parsing log formats.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LogFormatConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                 "dns-cases.json", node -> node.path("kind").asText().equals("log-format"))
                 .stream();
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void takesItApartAsCoreDnsDoes(JsonNode given) {
+    void parsesFormatLikeCoreDns(JsonNode testCase) {
         List<String> expected = new ArrayList<>();
-        given.path("fields")
+        testCase.path("fields")
                 .path("Expected")
                 .forEach(part ->
                         expected.add(
                                 part.path("typ").asText() + " " + part.path("value").asText()));
 
-        assertThat(LogFormat.parse(given.path("fields").path("Format").asText()).parts())
-                .extracting(LogFormatConformanceTest::text)
+        assertThat(QueryLogFormat.parse(testCase.path("fields").path("Format").asText()).parts())
+                .extracting(LogFormatConformanceTest::describe)
                 .isEqualTo(expected);
         PASSED.incrementAndGet();
     }
 
-    private static String text(Part part) {
+    private static String describe(Part part) {
         return switch (part) {
             case Part.Text text -> "$typeLiteral " + text.text();
             case Part.Field field -> "$typeLabel " + field.field();
-            case Part.Known known -> "$typeMetadata " + known.label();
+            case Part.MetadataLabel metadata -> "$typeMetadata " + metadata.label();
         };
     }
 
     @AfterAll
     static void report() {
-        Cases.report("log-format", PASSED.get(), 0);
+        ConformanceCases.report("log-format", PASSED.get(), 0);
     }
 }

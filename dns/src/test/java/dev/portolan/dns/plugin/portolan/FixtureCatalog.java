@@ -2,9 +2,9 @@ package dev.portolan.dns.plugin.portolan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.Availability;
+import dev.portolan.discovery.MemberAvailability;
 import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.Exporter;
+import dev.portolan.discovery.ServiceExporter;
 import dev.portolan.discovery.ImportType;
 import dev.portolan.discovery.ImportedService;
 import dev.portolan.discovery.ServiceCatalog;
@@ -12,7 +12,7 @@ import dev.portolan.discovery.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;
@@ -54,9 +54,9 @@ final class FixtureCatalog {
         String namespace = imported.path("Namespace").asText();
         boolean headless = imported.path("Type").asText().endsWith("Headless");
         List<ServicePort> ports = ports(imported.path("Ports"));
-        List<Exporter> exporters = new ArrayList<>();
+        List<ServiceExporter> exporters = new ArrayList<>();
         for (JsonNode slice : slices.path(name + "." + namespace)) {
-            List<Endpoint> endpoints = new ArrayList<>();
+            List<ServiceEndpoint> endpoints = new ArrayList<>();
             for (JsonNode subset : slice.at("/Endpoints/Subsets")) {
                 if (headless) {
                     ports = ports(subset.path("Ports"));
@@ -64,7 +64,7 @@ final class FixtureCatalog {
                 subset.path("Addresses")
                         .forEach(address ->
                                 endpoints.add(
-                                        new Endpoint(
+                                        new ServiceEndpoint(
                                                 address.path("IP").asText(),
                                                 Optional.of(address.path("Hostname").asText())
                                                         .filter(text -> !text.isEmpty()),
@@ -87,9 +87,9 @@ final class FixtureCatalog {
                 List.of());
     }
 
-    static Exporter exporter(String cluster, List<ServicePort> ports, List<Endpoint> endpoints) {
-        return new Exporter(
-                new ClusterName(cluster), Availability.READY, ports, List.of(), endpoints);
+    static ServiceExporter exporter(String cluster, List<ServicePort> ports, List<ServiceEndpoint> endpoints) {
+        return new ServiceExporter(
+                new ClusterName(cluster), MemberAvailability.READY, ports, List.of(), endpoints);
     }
 
     private static List<ServicePort> ports(JsonNode array) {

@@ -4,25 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.discovery.Availability;
+import dev.portolan.discovery.MemberAvailability;
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.Exporter;
+import dev.portolan.discovery.ServiceExporter;
 import dev.portolan.discovery.ImportType;
 import dev.portolan.discovery.ImportedService;
 import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.discovery.ServiceName;
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.AfterAll;
@@ -44,14 +44,14 @@ import java.util.stream.StreamSupport;
 /**
  * Runs the test cases of Submariner's Lighthouse. Only the rcode and the answer section are compared, because Lighthouse omits the SOA from negative responses and the addresses from SRV responses.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LighthouseConformanceTest {
-    private static final Map<String, String> EXCLUDED = Cases.exclusions("lighthouse-excluded.txt");
+    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("lighthouse-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
 
     static Stream<Case> cases() {
-        return Cases.select(
+        return ConformanceCases.select(
                         "dns-cases.json",
                         node -> node.path("kind").asText().equals("query-lighthouse"))
                 .stream()
@@ -61,48 +61,48 @@ class LighthouseConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void answersAsLighthouse(Case given) {
-        JsonNode state = given.json().path("state");
-        ServiceCatalog catalog = catalog(given.json());
+    void answersLikeLighthouse(Case testCase) {
+        JsonNode state = testCase.json().path("state");
+        ServiceCatalog catalog = catalog(testCase.json());
         String local = state.path("local_cluster").asText();
         ClientLocation client =
                 local.isEmpty()
                         ? ClientLocation.anywhere()
                         : new ClientLocation.InMember(new ClusterName(local));
         List<DomainName> fallthrough =
-                texts(state.path("fallthrough")).stream().map(DomainName::parse).toList();
+                strings(state.path("fallthrough")).stream().map(DomainName::parse).toList();
         var plugin =
                 new PortolanPlugin(
                         "portolan",
-                        new PortolanSettings(
+                        new PortolanPluginSettings(
                                 List.of(ZONE),
-                                Schema.LIGHTHOUSE,
+                                NamingSchema.LIGHTHOUSE,
                                 5,
                                 true,
                                 Optional.of(fallthrough).filter(zones -> !zones.isEmpty()),
-                                PortolanSettings.Choice.ALL,
-                                Rules.COREDNS,
+                                PortolanPluginSettings.AnswerOptions.DEFAULT,
+                                AnswerRules.COREDNS,
                                 List.of()),
                         () -> Optional.of(catalog),
                         client,
                         new Random(1));
         Query query =
                 Query.of(
-                                DomainName.parse(given.json().path("qname").asText()),
-                                Type.value(given.json().path("qtype").asText()))
-                        .with(Optional.of(new Query.Edns(1232, 0, false, List.of())));
+                                DomainName.parse(testCase.json().path("qname").asText()),
+                                Type.value(testCase.json().path("qtype").asText()))
+                        .withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of())));
 
         Reply reply =
                 plugin.serve(
-                        Requests.of(query), request -> Reply.failure(Rcode.BADCOOKIE, "next", ""));
+                        DnsTestRequests.of(query), request -> Reply.failure(Rcode.BADCOOKIE, "next", ""));
 
-        ExpectedAnswer.of(given.json()).check(query, reply);
+        ExpectedAnswer.of(testCase.json()).check(query, reply);
         PASSED.incrementAndGet();
     }
 
     @AfterAll
     static void report() {
-        Cases.report("dns-lighthouse", PASSED.get(), EXCLUDED.size());
+        ConformanceCases.report("dns-lighthouse", PASSED.get(), EXCLUDED.size());
     }
 
     private static ServiceCatalog catalog(JsonNode json) {
@@ -113,7 +113,7 @@ class LighthouseConformanceTest {
                     ServiceName.of(
                             imported.path("namespace").asText(), imported.path("name").asText());
             boolean headless = imported.path("type").asText().equals("Headless");
-            List<Exporter> exporters =
+            List<ServiceExporter> exporters =
                     StreamSupport.stream(state.path("endpoint_slices").spliterator(), false)
                             .filter(slice ->
                                     name.equals(
@@ -122,14 +122,14 @@ class LighthouseConformanceTest {
                                                     slice.path("service").asText())))
                             .map(slice -> exporter(json, slice, headless))
                             .toList();
-            if (services.stream().noneMatch(known -> known.name().equals(name))) {
+            if (services.stream().noneMatch(service -> service.name().equals(name))) {
                 services.add(
                         new ImportedService(
                                 name,
                                 ImportType.of(headless),
                                 false,
                                 exporters.stream()
-                                        .flatMap(one -> one.ports().stream())
+                                        .flatMap(exporter -> exporter.ports().stream())
                                         .distinct()
                                         .toList(),
                                 exporters,
@@ -141,7 +141,7 @@ class LighthouseConformanceTest {
                 new Revision(3), services, ClientNetworks.NONE, LatencyMatrix.EMPTY);
     }
 
-    private static Exporter exporter(JsonNode json, JsonNode slice, boolean headless) {
+    private static ServiceExporter exporter(JsonNode json, JsonNode slice, boolean headless) {
         JsonNode state = json.path("state");
         String cluster = slice.path("cluster").asText();
         List<ServicePort> ports = new ArrayList<>();
@@ -152,42 +152,42 @@ class LighthouseConformanceTest {
                             port.path("protocol").asText(),
                             port.path("port").asInt()));
         }
-        List<Endpoint> endpoints = new ArrayList<>();
+        List<ServiceEndpoint> endpoints = new ArrayList<>();
         for (JsonNode endpoint : slice.path("endpoints")) {
             endpoints.add(
-                    new Endpoint(
+                    new ServiceEndpoint(
                             endpoint.path("ip").asText(),
                             Optional.of(endpoint.path("hostname").asText())
                                     .filter(hostname -> !hostname.isEmpty()),
                             endpoint.path("ready").asBoolean()));
         }
         if (headless && endpoints.isEmpty()) {
-            endpoints.addAll(lost(json.path("source").asText()));
+            endpoints.addAll(endpointsFromTitle(json.path("source").asText()));
         }
         boolean connected =
-                texts(state.path("connected")).contains(cluster)
-                        && !texts(state.path("disconnected")).contains(cluster);
-        return new Exporter(
+                strings(state.path("connected")).contains(cluster)
+                        && !strings(state.path("disconnected")).contains(cluster);
+        return new ServiceExporter(
                 new ClusterName(cluster),
-                new Availability(connected, false, 0),
+                new MemberAvailability(connected, false, 0),
                 ports,
-                headless ? List.of() : endpoints.stream().map(Endpoint::address).toList(),
+                headless ? List.of() : endpoints.stream().map(ServiceEndpoint::address).toList(),
                 endpoints);
     }
 
     /**
  * Infers endpoints from a case's title. The original tests add them at run time, so the extracted cases lack them.
  */
-    private static List<Endpoint> lost(String title) {
+    private static List<ServiceEndpoint> endpointsFromTitle(String title) {
         if (title.contains("no endpoint")) {
             return List.of();
         }
-        var first = new Endpoint("100.96.157.101", Optional.of("hostName1"), true);
-        var second = new Endpoint("100.96.157.102", Optional.of("hostName2"), true);
+        var first = new ServiceEndpoint("100.96.157.101", Optional.of("hostName1"), true);
+        var second = new ServiceEndpoint("100.96.157.102", Optional.of("hostName2"), true);
         return title.contains("two endpoints") ? List.of(first, second) : List.of(first);
     }
 
-    private static List<String> texts(JsonNode array) {
+    private static List<String> strings(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false).map(JsonNode::asText).toList();
     }
 
@@ -196,15 +196,15 @@ class LighthouseConformanceTest {
  */
     record Case(JsonNode json) {
         Case {
-            ObjectNode meant = json.deepCopy();
-            meant.remove(List.of("ns", "extra"));
-            meant.put("qname", meant(json.path("qname").asText()));
-            ArrayNode answers = meant.putArray("answer");
-            json.path("answer").forEach(answer -> answers.add(meant(answer.asText())));
-            json = meant;
+            ObjectNode normalized = json.deepCopy();
+            normalized.remove(List.of("ns", "extra"));
+            normalized.put("qname", normalize(json.path("qname").asText()));
+            ArrayNode answers = normalized.putArray("answer");
+            json.path("answer").forEach(answer -> answers.add(normalize(answer.asText())));
+            json = normalized;
         }
 
-        private static String meant(String text) {
+        private static String normalize(String text) {
             return text.replace("v1.ProtocolTCP", "tcp").replace("v1.ProtocolUDP", "udp");
         }
 

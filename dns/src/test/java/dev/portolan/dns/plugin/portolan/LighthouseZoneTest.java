@@ -2,22 +2,22 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.Availability;
+import dev.portolan.discovery.MemberAvailability;
 import dev.portolan.discovery.ClientLocation;
 import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.Exporter;
+import dev.portolan.discovery.ServiceExporter;
 import dev.portolan.discovery.ImportType;
 import dev.portolan.discovery.ImportedService;
 import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.discovery.ServiceName;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.dns.zone.Zone;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,13 +49,13 @@ class LighthouseZoneTest {
                     ClientNetworks.NONE,
                     LatencyMatrix.EMPTY);
 
-    private static Exporter exporter(String cluster, int host) {
-        return new Exporter(
+    private static ServiceExporter exporter(String cluster, int host) {
+        return new ServiceExporter(
                 new ClusterName(cluster),
-                new Availability(true, false, 0),
+                new MemberAvailability(true, false, 0),
                 PORTS,
                 List.of("192.0.2." + host),
-                List.of(new Endpoint("10.9.9." + host, Optional.empty(), true)));
+                List.of(new ServiceEndpoint("10.9.9." + host, Optional.empty(), true)));
     }
 
     @ParameterizedTest
@@ -66,23 +66,23 @@ class LighthouseZoneTest {
         "MCS, web.shop.svc, 2",
         "MCS, tyo.web.shop.svc, 0",
     })
-    void aSecondaryHasTheNamesOfMembersWhereTheyHaveSome(Schema schema, String name, int answers) {
+    void containsClusterNamesOnlyWithLighthouseSchema(NamingSchema schema, String name, int answers) {
         var settings =
-                new PortolanSettings(
+                new PortolanPluginSettings(
                         List.of(ZONE),
                         schema,
                         5,
                         true,
                         Optional.empty(),
-                        PortolanSettings.Choice.ALL,
-                        Rules.COREDNS,
+                        PortolanPluginSettings.AnswerOptions.DEFAULT,
+                        AnswerRules.COREDNS,
                         List.of());
         Zone zone =
-                new ClusterSetZone(
-                                new ClusterSetNames(settings, CATALOG, "portolan", new Random(1)),
+                new ClusterSetZoneBuilder(
+                                new ClusterSetResolver(settings, CATALOG, "portolan", new Random(1)),
                                 ZONE,
                                 ClientLocation.anywhere())
-                        .read();
+                        .build();
 
         int type = name.startsWith("_") ? RecordType.SRV : RecordType.A;
         assertThat(

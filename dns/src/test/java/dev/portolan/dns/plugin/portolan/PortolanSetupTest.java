@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.fixture.Setups;
+import dev.portolan.dns.fixture.PluginSetupRunner;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.ServerParts;
+import dev.portolan.dns.plugin.ServerContext;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +31,7 @@ class PortolanSetupTest {
                 "schema lighthouse",
                 "fallthrough in-addr.arpa"
             })
-    void takes(String line) {
+    void acceptsValidOption(String line) {
         assertThat(setUp(line).name()).isEqualTo("portolan");
     }
 
@@ -52,17 +52,17 @@ class PortolanSetupTest {
                     ttl 3601         | ttl must be in range [0, 3600]: 3601
                     schema consul    | schema "consul" is not available: use mcs or lighthouse
                     """)
-    void refuses(String line, String told) {
+    void rejectsInvalidOption(String line, String message) {
         assertThatThrownBy(() -> setUp(line))
                 .isInstanceOf(CorefileException.class)
-                .hasMessageContaining(told);
+                .hasMessageContaining(message);
     }
 
     private static Plugin setUp(String line) {
-        return Setups.plugin(
+        return PluginSetupRunner.plugin(
                 new PortolanSetup("portolan"),
                 "portolan clusterset.local {\n" + line + "\n}",
                 () -> Instant.EPOCH,
-                new ServerParts());
+                new ServerContext());
     }
 }

@@ -11,7 +11,7 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -20,7 +20,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
 
@@ -41,34 +41,34 @@ final class ReportedEndpointsTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final Namespace SHOP = new Namespace("shop");
     private static final ClusterName FRA = new ClusterName("fra");
-    private static final Revision FIRST = new Revision(1);
+    private static final Revision FIRST_REVISION = new Revision(1);
     private final CatalogBuilder builder = new CatalogBuilder();
 
     @Test
     void theLabelOfAnAddressNeverEndsInADash() {
         report("db", true, 1, List.of(ready("2001:db8:1:2:3::")));
-        assertThat(ask("db", RecordType.SRV).answers().getFirst().target().orElseThrow())
+        assertThat(resolve("db", RecordType.SRV).answers().getFirst().target().orElseThrow())
                 .hasToString("2001-db8-1-2-3--0.fra.db.shop.svc.clusterset.local.");
-        assertThat(ask("2001-db8-1-2-3--0.fra.db", RecordType.AAAA).answers()).hasSize(1);
+        assertThat(resolve("2001-db8-1-2-3--0.fra.db", RecordType.AAAA).answers()).hasSize(1);
     }
 
     @Test
     void aServiceWithoutAReadyPodHasNoAddresses() {
-        List<Endpoint> unready = List.of(new Endpoint("10.0.0.1", Optional.empty(), false));
+        List<ServiceEndpoint> unready = List.of(new ServiceEndpoint("10.0.0.1", Optional.empty(), false));
         report("db", true, 1, unready);
         report("web", false, 1, unready);
-        assertThat(ask("db", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
-        assertThat(ask("web", RecordType.A).code()).isEqualTo(ResponseCode.NOERROR);
-        assertThat(ask("web", RecordType.A).answers()).isEmpty();
+        assertThat(resolve("db", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(resolve("web", RecordType.A).code()).isEqualTo(ResponseCode.NOERROR);
+        assertThat(resolve("web", RecordType.A).answers()).isEmpty();
     }
 
     @Test
     void portsGatewaysAndSrvRecordsAreLimited() {
         report("db", true, 1000, addresses().stream().map(ReportedEndpointsTest::ready).toList());
         report("web", false, 1000, List.of(ready("10.0.0.1")));
-        assertThat(ask("db", RecordType.SRV).answers()).hasSize(10_000);
-        assertThat(ask("web", RecordType.SRV).answers()).hasSize(100);
-        assertThat(ask("web", RecordType.A).answers()).hasSize(256);
+        assertThat(resolve("db", RecordType.SRV).answers()).hasSize(10_000);
+        assertThat(resolve("web", RecordType.SRV).answers()).hasSize(100);
+        assertThat(resolve("web", RecordType.A).answers()).hasSize(256);
     }
 
     @Test
@@ -77,9 +77,9 @@ final class ReportedEndpointsTest {
                 "bad",
                 true,
                 1,
-                List.of(new Endpoint("10.0.0.1", Optional.of("x".repeat(64)), true)));
+                List.of(new ServiceEndpoint("10.0.0.1", Optional.of("x".repeat(64)), true)));
         report("db", true, 1, List.of(ready("10.0.0.2")));
-        assertThat(new ClusterSetZone(names(), ZONE, ClientLocation.anywhere()).read().transfer())
+        assertThat(new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere()).build().axfrRecords())
                 .extracting(ResourceRecord::owner)
                 .contains(name("db"));
     }
@@ -97,7 +97,7 @@ final class ReportedEndpointsTest {
                         .toList());
         DomainName endpoint = name("10-0-70-1.fra.db");
 
-        assertThat(new ClusterSetZone(names(), ZONE, ClientLocation.anywhere()).read().transfer())
+        assertThat(new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere()).build().axfrRecords())
                 .filteredOn(record -> record.owner().equals(endpoint))
                 .extracting(ResourceRecord::type)
                 .containsExactlyInAnyOrder(RecordType.A, RecordType.SRV);
@@ -109,9 +109,9 @@ final class ReportedEndpointsTest {
         report("db", true, 1, List.of(ready("10.0.0.2")));
 
         assertThat(
-                        new ClusterSetZone(names(), ZONE, ClientLocation.anywhere(), 250)
-                                .read()
-                                .transfer())
+                        new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere(), 250)
+                                .build()
+                                .axfrRecords())
                 .extracting(ResourceRecord::owner)
                 .contains(name("db"))
                 .doesNotContain(name("big"));
@@ -120,23 +120,23 @@ final class ReportedEndpointsTest {
     @Test
     void hugeServicesEvictEachOtherFromTheCacheButNotSmallOnes() {
         report("db", true, 1, addresses().stream().map(ReportedEndpointsTest::ready).toList());
-        ClusterSetNames names = names();
+        ClusterSetResolver resolver = resolver();
         ClientLocation client = ClientLocation.anywhere();
         ServiceName db = ServiceName.of("shop", "db");
-        ServiceRecords huge = names.records(db, client, 0).orElseThrow();
-        var cache = new RecentServices();
+        ResolvedService huge = resolver.resolveRecords(db, client, 0).orElseThrow();
+        var cache = new ServiceRecordCache();
         for (int turn = 0; turn < 1100; turn++) {
-            ServiceRecords records = turn < 100 ? huge.best(1) : huge;
-            cache.find(db, client, turn, names.catalog(), () -> Optional.of(records));
+            ResolvedService records = turn < 100 ? huge.limit(1) : huge;
+            cache.getOrCompute(db, client, turn, resolver.catalog(), () -> Optional.of(records));
         }
 
         IntPredicate isCached =
-                turn -> cache.find(db, client, turn, names.catalog(), Optional::empty).isPresent();
+                turn -> cache.getOrCompute(db, client, turn, resolver.catalog(), Optional::empty).isPresent();
         assertThat(IntStream.range(0, 100).filter(isCached).count()).isEqualTo(100);
         assertThat(IntStream.range(100, 1100).filter(isCached).count()).isBetween(300L, 350L);
     }
 
-    private void report(String service, boolean headless, int ports, List<Endpoint> endpoints) {
+    private void report(String service, boolean headless, int ports, List<ServiceEndpoint> endpoints) {
         var spec =
                 new MemberService.Spec(
                         service,
@@ -154,15 +154,15 @@ final class ReportedEndpointsTest {
         builder.put(
                 new StoredObject(
                         MemberService.key(SHOP, service, FRA),
-                        FIRST,
-                        FIRST,
+                        FIRST_REVISION,
+                        FIRST_REVISION,
                         Json.document(
                                 Map.of("metadata", Map.of("namespace", SHOP), "spec", spec))));
         builder.put(
                 new StoredObject(
                         new ResourceKey(ResourceType.SERVICE_EXPORTS, SHOP, service),
-                        FIRST,
-                        FIRST,
+                        FIRST_REVISION,
+                        FIRST_REVISION,
                         Document.empty()));
     }
 
@@ -170,30 +170,30 @@ final class ReportedEndpointsTest {
         return IntStream.range(0, 1000).mapToObj(i -> "10.0." + i / 256 + "." + i % 256).toList();
     }
 
-    private static Endpoint ready(String address) {
-        return new Endpoint(address, Optional.empty(), true);
+    private static ServiceEndpoint ready(String address) {
+        return new ServiceEndpoint(address, Optional.empty(), true);
     }
 
     private static DomainName name(String labels) {
         return DomainName.parse(labels + ".shop.svc." + ZONE);
     }
 
-    private Reply ask(String labels, int type) {
-        return names().answer(Query.of(name(labels), type), ZONE, ClientLocation.anywhere());
+    private Reply resolve(String labels, int type) {
+        return resolver().answer(Query.of(name(labels), type), ZONE, ClientLocation.anywhere());
     }
 
-    private ClusterSetNames names() {
-        return new ClusterSetNames(
-                new PortolanSettings(
+    private ClusterSetResolver resolver() {
+        return new ClusterSetResolver(
+                new PortolanPluginSettings(
                         List.of(ZONE),
-                        Schema.MCS,
+                        NamingSchema.MCS,
                         5,
                         true,
                         Optional.empty(),
-                        PortolanSettings.Choice.ALL,
-                        Rules.COREDNS,
+                        PortolanPluginSettings.AnswerOptions.DEFAULT,
+                        AnswerRules.COREDNS,
                         List.of()),
-                builder.build(FIRST),
+                builder.build(FIRST_REVISION),
                 "portolan",
                 new Random(1));
     }

@@ -7,7 +7,7 @@ import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.discovery.ServiceName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.List;
@@ -50,7 +50,7 @@ final class SpecificationCatalog {
                 FixtureCatalog.exporter(
                         "clustera",
                         List.of(HTTPS),
-                        List.of(new Endpoint("10.3.0.100", Optional.of("my-pet"), ready)));
+                        List.of(new ServiceEndpoint("10.3.0.100", Optional.of("my-pet"), ready)));
         return new ImportedService(
                 ServiceName.of("test", "headless"),
                 ImportType.HEADLESS,

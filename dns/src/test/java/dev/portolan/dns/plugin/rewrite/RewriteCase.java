@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import static dev.portolan.dns.fixture.Plugins.quoted;
+import static dev.portolan.dns.fixture.CorefilePlugins.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordClass;
@@ -51,7 +51,7 @@ record RewriteCase(JsonNode json) {
     }
 
     int type(String field) {
-        return RecordType.named(text(field).replace("dns.Type", "")).orElseThrow();
+        return RecordType.parse(text(field).replace("dns.Type", "")).orElseThrow();
     }
 
     int recordClass(String field) {
@@ -79,10 +79,10 @@ record RewriteCase(JsonNode json) {
  * Returns the rule's arguments in Corefile syntax.
  */
     String args() {
-        return words(field("args"));
+        return quoteAndJoin(field("args"));
     }
 
-    static String words(JsonNode args) {
+    static String quoteAndJoin(JsonNode args) {
         return String.join(
                 " ",
                 StreamSupport.stream(args.spliterator(), false)
@@ -91,24 +91,24 @@ record RewriteCase(JsonNode json) {
     }
 
     static Request request(Query query) {
-        return request(query, IPV4_CLIENT, Request.Whole.NOTHING);
+        return request(query, IPV4_CLIENT, Request.InternalResolver.REFUSE_ALL);
     }
 
     /**
  * Builds a request with the ports and server address that CoreDNS's tests use.
  */
-    static Request request(Query query, String client, Request.Whole whole) {
+    static Request request(Query query, String client, Request.InternalResolver resolver) {
         return new Request(
                 query,
-                new Request.Arrival(
+                new Request.ConnectionInfo(
                         new InetSocketAddress(InetAddress.ofLiteral(client), 40212),
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 53),
-                        Transport.UDP,
+                        DnsTransport.UDP,
                         "dns://:53"),
                 DomainName.ROOT,
-                new Metadata(),
+                new QueryMetadata(),
                 0,
-                whole);
+                resolver);
     }
 
     @Override

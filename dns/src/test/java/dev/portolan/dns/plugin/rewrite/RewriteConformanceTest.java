@@ -1,16 +1,16 @@
 package dev.portolan.dns.plugin.rewrite;
 
 import static dev.portolan.dns.plugin.rewrite.RewriteCase.request;
-import static dev.portolan.dns.plugin.rewrite.RewriteCase.words;
-import static dev.portolan.dns.plugin.rewrite.RewrittenOptions.expected;
-import static dev.portolan.dns.plugin.rewrite.RewrittenOptions.returned;
+import static dev.portolan.dns.plugin.rewrite.RewriteCase.quoteAndJoin;
+import static dev.portolan.dns.plugin.rewrite.EdnsRewriteFixture.expectedOptions;
+import static dev.portolan.dns.plugin.rewrite.EdnsRewriteFixture.actualOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Plugins;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.CorefilePlugins;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -35,11 +35,11 @@ import java.util.stream.Stream;
 /**
  * Runs the table-driven tests of CoreDNS's rewrite plugin. Some rows contain only input and output; their rules are reconstructed here from the names they use.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class RewriteConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    private static final String QUESTIONS =
+    private static final String QUESTION_RULES =
             """
             rewrite name from.nl to.nl
             rewrite name exact from.exact.nl to.nl
@@ -54,7 +54,7 @@ class RewriteConformanceTest {
             rewrite class CH IN
             rewrite type ANY HINFO
             """;
-    private static final String TTLS =
+    private static final String TTL_RULES =
             """
             rewrite ttl srv1.coredns.rocks 1
             rewrite ttl exact srv15.coredns.rocks 15
@@ -67,21 +67,21 @@ class RewriteConformanceTest {
             rewrite ttl ceil.example.com. -11
             rewrite ttl floor.example.com. 5-
             """;
-    private static final String ALIASES =
+    private static final String CNAME_RULES =
             """
             rewrite continue cname exact def.example.com xyz.example.com
             rewrite continue cname prefix chat.openai.com bard.google.com
             rewrite continue cname suffix prod. staging.
             """;
 
-    private static final String SWAP =
+    private static final String SWAP_LABELS_RULE =
             """
             rewrite {
                 name regex "(core)\\.(dns)\\.(rocks)" {2}.{1}.{3}
                 answer name "(dns)\\.(core)\\.(rocks)" {2}.{1}.{3}
             }
             """;
-    private static final String VALUES =
+    private static final String ANSWER_VALUE_RULE =
             """
             rewrite {
                 name regex "(.*)\\.domain\\.uk" {1}.cluster.local
@@ -91,46 +91,46 @@ class RewriteConformanceTest {
             """;
 
     static Stream<RewriteCase> cases() {
-        return Cases.select("dns-cases.json", node -> node.path("kind").asText().equals("rewrite"))
+        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals("rewrite"))
                 .stream()
                 .map(RewriteCase::new);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void rewritesAsCoreDnsDoes(RewriteCase given) throws IOException {
-        switch (given.table()) {
+    void rewritesLikeCoreDns(RewriteCase testCase) throws IOException {
+        switch (testCase.table()) {
             case "TestCNameTargetRewrite", "TestTtlRewrite" ->
-                    assertThat(Plugins.of("rewrite", "rewrite " + given.args()))
+                    assertThat(CorefilePlugins.of("rewrite", "rewrite " + testCase.args()))
                             .isInstanceOf(RewritePlugin.class);
             case "TestRewriteNamePrefixSuffixNoAutoAnswer",
                     "TestRewriteNamePrefixSuffixAutoAnswer",
                     "TestRewriteNameExactAnswer" ->
-                    owners(given);
+                    checkOwnerName(testCase);
             case "TestRemapStringRewriter" -> {
-                var renaming =
-                        new Renaming.Moved(
+                var mapping =
+                        new AnswerNameMapping.Subtree(
                                 DomainName.parse("example.com."), DomainName.parse("example.org."));
-                assertThat(renaming.apply(given.name("src"))).isEqualTo(given.name("expected"));
+                assertThat(mapping.apply(testCase.name("src"))).isEqualTo(testCase.name("expected"));
             }
-            case "TestRewriteDefaultRevertPolicy", "TestRewrite" -> question(given);
-            case "tests" -> reply(given, SWAP);
-            case "valueTests" -> reply(given, VALUES);
-            case "doTTLTests" -> ttl(given);
-            case "doTestCNameTargetTests" -> alias(given);
+            case "TestRewriteDefaultRevertPolicy", "TestRewrite" -> checkQuestion(testCase);
+            case "tests" -> checkResponse(testCase, SWAP_LABELS_RULE);
+            case "valueTests" -> checkResponse(testCase, ANSWER_VALUE_RULE);
+            case "doTTLTests" -> checkTtl(testCase);
+            case "doTestCNameTargetTests" -> checkCname(testCase);
             case "edns0NoOPTRevertTests" ->
-                    assertThat(returned(given, List.of("rewrite " + given.args()))).isEmpty();
+                    assertThat(actualOptions(testCase, List.of("rewrite " + testCase.args()))).isEmpty();
             case "TestEdns0MultiRule" -> {
                 List<String> rules = new ArrayList<>();
-                for (JsonNode rule : given.field("rules")) {
-                    rules.add("rewrite " + words(rule).replaceFirst("\"stop\"", "stop edns0"));
+                for (JsonNode rule : testCase.field("rules")) {
+                    rules.add("rewrite " + quoteAndJoin(rule).replaceFirst("\"stop\"", "stop edns0"));
                 }
-                assertThat(returned(given, rules)).isEqualTo(expected(given));
+                assertThat(actualOptions(testCase, rules)).isEqualTo(expectedOptions(testCase));
             }
             default -> {
-                assertThat(given.table()).startsWith("TestRewriteEDNS0");
-                assertThat(returned(given, List.of("rewrite edns0 " + given.args())))
-                        .isEqualTo(expected(given));
+                assertThat(testCase.table()).startsWith("TestRewriteEDNS0");
+                assertThat(actualOptions(testCase, List.of("rewrite edns0 " + testCase.args())))
+                        .isEqualTo(expectedOptions(testCase));
             }
         }
         PASSED.incrementAndGet();
@@ -138,112 +138,112 @@ class RewriteConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("rewrite", PASSED.get(), 0);
+        ConformanceCases.report("rewrite", PASSED.get(), 0);
     }
 
     /**
  * Checks the owner name in the response to a rewritten query.
  */
-    private static void owners(RewriteCase given) {
+    private static void checkOwnerName(RewriteCase testCase) {
         Plugin plugin =
-                Plugins.of(
+                CorefilePlugins.of(
                         "rewrite",
-                        "rewrite %s name %s".formatted(given.text("next"), given.args()));
-        var asked = new AtomicReference<DomainName>();
+                        "rewrite %s name %s".formatted(testCase.text("next"), testCase.args()));
+        var forwarded = new AtomicReference<DomainName>();
         Reply reply =
                 plugin.serve(
-                        request(Query.of(given.name("question"), RecordType.A)),
+                        request(Query.of(testCase.name("question"), RecordType.A)),
                         request -> {
-                            asked.set(request.query().name());
-                            return answer(ResourceRecord.txt(asked.get(), 1, "here"));
+                            forwarded.set(request.query().name());
+                            return answer(ResourceRecord.txt(forwarded.get(), 1, "here"));
                         });
-        assertThat(reply.answers().getFirst().owner()).isEqualTo(given.name("expected"));
-        if (given.has("rewrite")) {
-            assertThat(asked.get()).isEqualTo(given.name("rewrite"));
+        assertThat(reply.answers().getFirst().owner()).isEqualTo(testCase.name("expected"));
+        if (testCase.has("rewrite")) {
+            assertThat(forwarded.get()).isEqualTo(testCase.name("rewrite"));
         }
     }
 
-    private static void question(RewriteCase given) {
+    private static void checkQuestion(RewriteCase testCase) {
         Query query =
-                Query.of(given.name("from"), given.type("fromT"))
-                        .inClass(given.recordClass("fromC"));
-        var asked = new AtomicReference<Query>();
-        Plugins.of("rewrite", QUESTIONS)
+                Query.of(testCase.name("from"), testCase.type("fromT"))
+                        .withClass(testCase.recordClass("fromC"));
+        var forwarded = new AtomicReference<Query>();
+        CorefilePlugins.of("rewrite", QUESTION_RULES)
                 .serve(
                         request(query),
                         request -> {
-                            asked.set(request.query());
+                            forwarded.set(request.query());
                             return answer();
                         });
-        assertThat(asked.get())
+        assertThat(forwarded.get())
                 .isEqualTo(
-                        Query.of(given.name("to"), given.type("toT"))
-                                .inClass(given.recordClass("toC")));
+                        Query.of(testCase.name("to"), testCase.type("toT"))
+                                .withClass(testCase.recordClass("toC")));
     }
 
     /**
  * Checks the restored names in the response or, for a {@code noRevert} row, the name that the next plugin receives.
  */
-    private static void reply(RewriteCase given, String rule) throws IOException {
-        List<ResourceRecord> answers = given.records("answer");
-        List<ResourceRecord> extra = given.records("extra");
-        var asked = new AtomicReference<DomainName>();
+    private static void checkResponse(RewriteCase testCase, String rule) throws IOException {
+        List<ResourceRecord> answers = testCase.records("answer");
+        List<ResourceRecord> extra = testCase.records("extra");
+        var forwarded = new AtomicReference<DomainName>();
         Reply reply =
-                Plugins.of("rewrite", rule)
+                CorefilePlugins.of("rewrite", rule)
                         .serve(
-                                request(Query.of(given.name("from"), given.type("fromType"))),
+                                request(Query.of(testCase.name("from"), testCase.type("fromType"))),
                                 request -> {
-                                    asked.set(request.query().name());
+                                    forwarded.set(request.query().name());
                                     return Reply.answer("", answers, extra);
                                 });
-        if (given.field("noRevert").asBoolean()) {
-            assertThat(asked.get()).isEqualTo(given.name("to"));
+        if (testCase.field("noRevert").asBoolean()) {
+            assertThat(forwarded.get()).isEqualTo(testCase.name("to"));
             return;
         }
         assertThat(reply.answers())
                 .hasSameSizeAs(answers)
-                .allSatisfy(record -> assertThat(record.owner()).isEqualTo(given.name("to")));
-        if (given.has("expectValue")) {
-            assertThat(reply.answers().getFirst().target()).contains(given.name("expectValue"));
+                .allSatisfy(record -> assertThat(record.owner()).isEqualTo(testCase.name("to")));
+        if (testCase.has("expectValue")) {
+            assertThat(reply.answers().getFirst().target()).contains(testCase.name("expectValue"));
             assertThat(reply.additional().getFirst().owner())
-                    .isEqualTo(given.name("expectAddlName"));
+                    .isEqualTo(testCase.name("expectAddlName"));
         }
     }
 
-    private static void ttl(RewriteCase given) throws IOException {
-        List<ResourceRecord> answers = given.records("answer");
+    private static void checkTtl(RewriteCase testCase) throws IOException {
+        List<ResourceRecord> answers = testCase.records("answer");
         Reply reply =
-                Plugins.of("rewrite", TTLS)
+                CorefilePlugins.of("rewrite", TTL_RULES)
                         .serve(
-                                request(Query.of(given.name("from"), given.type("fromType"))),
+                                request(Query.of(testCase.name("from"), testCase.type("fromType"))),
                                 request -> Reply.answer("", answers, List.of()));
         assertThat(reply.answers())
                 .hasSameSizeAs(answers)
                 .allSatisfy(
-                        record -> assertThat(record.ttl()).isEqualTo(given.field("ttl").asLong()));
+                        record -> assertThat(record.ttl()).isEqualTo(testCase.field("ttl").asLong()));
     }
 
-    private static void alias(RewriteCase given) throws IOException {
-        List<ResourceRecord> before = given.records("answer");
-        List<ResourceRecord> after = given.records("expectedAnswer");
-        Request.Whole whole =
-                (query, arrival, depth) ->
+    private static void checkCname(RewriteCase testCase) throws IOException {
+        List<ResourceRecord> original = testCase.records("answer");
+        List<ResourceRecord> expected = testCase.records("expectedAnswer");
+        Request.InternalResolver resolver =
+                (query, connectionInfo, depth) ->
                         answer(
-                                after.stream()
+                                expected.stream()
                                         .dropWhile(record -> !record.owner().equals(query.name()))
                                         .toArray(ResourceRecord[]::new));
         Request request =
                 request(
-                        Query.of(given.name("from"), given.type("fromType")),
+                        Query.of(testCase.name("from"), testCase.type("fromType")),
                         RewriteCase.IPV4_CLIENT,
-                        whole);
+                        resolver);
         Reply reply =
-                Plugins.of("rewrite", ALIASES)
-                        .serve(request, asked -> Reply.answer("", before, List.of()));
+                CorefilePlugins.of("rewrite", CNAME_RULES)
+                        .serve(request, forwarded -> Reply.answer("", original, List.of()));
         assertThat(reply.answers())
                 .extracting(ResourceRecord::toString)
-                .isEqualTo(after.stream().map(ResourceRecord::toString).toList());
-        assertThat(reply.truncated()).isEqualTo(given.field("expectedTruncated").asBoolean());
+                .isEqualTo(expected.stream().map(ResourceRecord::toString).toList());
+        assertThat(reply.truncated()).isEqualTo(testCase.field("expectedTruncated").asBoolean());
     }
 
     private static Reply answer(ResourceRecord... records) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.Plugins;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.CorefilePlugins;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -25,18 +25,18 @@ class RewritePluginTest {
     /**
  * Sends a query through the rules to a stub that answers with {@code NAME CNAME host.NAME}.
  */
-    private static Reply ask(String rules, String name) {
-        return Plugins.of("rewrite", rules)
+    private static Reply resolve(String rules, String name) {
+        return CorefilePlugins.of("rewrite", rules)
                 .serve(
-                        Requests.of(Query.of(DomainName.parse(name), RecordType.A)),
+                        DnsTestRequests.of(Query.of(DomainName.parse(name), RecordType.A)),
                         request -> {
-                            DomainName asked = request.query().name();
-                            DomainName target = DomainName.below(asked, "host");
+                            DomainName queryName = request.query().name();
+                            DomainName target = DomainName.below(queryName, "host");
                             return Reply.answer(
                                     "next",
                                     List.of(
                                             ResourceRecord.name(
-                                                    asked, RecordType.CNAME, 60, target)),
+                                                    queryName, RecordType.CNAME, 60, target)),
                                     List.of());
                         });
     }
@@ -56,8 +56,8 @@ class RewritePluginTest {
                     regex (.*)[.]org {1}.net answer name (.*)[.]net {1}.org | a.org | a.org. 60 CNAME host.a.net.
                     regex (.*)[.]org {1}.net answer value (.*)[.]net {1}.org | a.org | a.net. 60 CNAME host.a.org.
                     """)
-    void namesComeBackAsTheRuleSays(String rule, String asked, String answer) {
-        Reply reply = ask("rewrite name " + rule, asked);
+    void restoresAnswerNamesAsConfigured(String rule, String queryName, String expected) {
+        Reply reply = resolve("rewrite name " + rule, queryName);
 
         assertThat(reply.answers())
                 .singleElement()
@@ -68,11 +68,11 @@ class RewritePluginTest {
                                                         record.owner(),
                                                         record.ttl(),
                                                         record.target().orElseThrow()))
-                                .isEqualTo(answer));
+                                .isEqualTo(expected));
     }
 
     @Test
-    void whatWasDoneLastIsUndoneFirst() {
+    void undoesRewritesInReverseOrder() {
         String rules =
                 """
                 rewrite continue name suffix .one .two answer auto
@@ -80,16 +80,16 @@ class RewritePluginTest {
                 rewrite name suffix .three .four
                 """;
 
-        assertThat(ask(rules, "a.one").answers().getFirst().owner())
+        assertThat(resolve(rules, "a.one").answers().getFirst().owner())
                 .isEqualTo(DomainName.parse("a.one."));
     }
 
     @Test
-    void aCodeIsChangedWhereThereAreNoRecordsToo() {
+    void rewritesRcodeOfEmptyResponse() {
         Reply reply =
-                Plugins.of("rewrite", "rewrite rcode suffix example.org SERVFAIL NXDOMAIN")
+                CorefilePlugins.of("rewrite", "rewrite rcode suffix example.org SERVFAIL NXDOMAIN")
                         .serve(
-                                Requests.of(
+                                DnsTestRequests.of(
                                         Query.of(DomainName.parse("a.example.org."), RecordType.A)),
                                 request -> Reply.failure(ResponseCode.SERVFAIL, "next", ""));
 
@@ -97,8 +97,8 @@ class RewritePluginTest {
     }
 
     @Test
-    void aNameThatIsNoneIsAFailure() {
-        Reply reply = ask("rewrite name prefix a. " + "b".repeat(64) + ".", "a.org");
+    void invalidRewrittenNameYieldsServfail() {
+        Reply reply = resolve("rewrite name prefix a. " + "b".repeat(64) + ".", "a.org");
 
         assertThat(reply.code()).isEqualTo(ResponseCode.SERVFAIL);
         assertThat(reply.error()).startsWith("invalid name after rewrite");
@@ -117,8 +117,8 @@ class RewritePluginTest {
                     rewrite type A NONSENSE             | "NONSENSE" is not a record type
                     rewrite flag a b                    | invalid rule type "flag"
                     """)
-    void problemsHaveTheirLine(String rule, String message) {
-        List<Problem> problems =
+    void reportsInvalidRuleWithLineNumber(String rule, String message) {
+        List<CorefileProblem> problems =
                 DnsServer.check(Corefile.parse(".:0 {\n" + rule + "\n}"), DnsOptions.DEFAULT);
 
         assertThat(problems)

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.strict;
 
-import static dev.portolan.dns.fixture.Tool.dig;
+import static dev.portolan.dns.fixture.DnsTools.dig;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Peer;
-import dev.portolan.dns.fixture.SignedZone;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.ExternalNameServer;
+import dev.portolan.dns.fixture.SignedTestZone;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 @Timeout(180)
 class StrictIT {
-    private static final List<String> QUESTIONS =
+    private static final List<String> QUERIES =
             List.of(
                     "example TXT",
                     "www.example A",
@@ -63,17 +63,17 @@ class StrictIT {
                     "www.insecure.example A",
                     "www.example NSEC");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @ParameterizedTest
     @EnumSource
-    void answersAsKnot(SignedZone.Denial denial) throws Exception {
-        Path file = SignedZone.write(folder, "127.0.0.1").sign(denial);
-        int port = Peer.freePort();
-        int peerPort = Peer.freePort();
-        try (Peer knot =
-                        Peer.knot(
-                                folder,
+    void answersLikeKnot(SignedTestZone.DenialMethod denial) throws Exception {
+        Path file = SignedTestZone.write(directory, "127.0.0.1").sign(denial);
+        int port = ExternalNameServer.freePort();
+        int knotPort = ExternalNameServer.freePort();
+        try (ExternalNameServer knot =
+                        ExternalNameServer.knot(
+                                directory,
                                 """
                                 server:
                                     listen: 127.0.0.1@%1$d
@@ -95,7 +95,7 @@ class StrictIT {
                                     zonefile-sync: -1
                                     journal-content: none
                                 """
-                                        .formatted(peerPort, folder, file));
+                                        .formatted(knotPort, directory, file));
                 DnsServer server =
                         DnsServer.start(
                                 DnsOptions.DEFAULT,
@@ -108,21 +108,21 @@ class StrictIT {
                                         }
                                         """
                                                 .formatted(port, file)),
-                                new MemoryStore(),
+                                new DnsTestStore(),
                                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                                 InstantSource.system(),
                                 new SplittableRandom(1))) {
             assertThat(server.addresses()).hasSize(1);
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() ->
-                            assertThat(answer(peerPort, "www.example A"))
+                            assertThat(normalizedResponse(knotPort, "www.example A"))
                                     .as(knot.log())
                                     .contains("192.0.2.1"));
 
-            for (String question : QUESTIONS) {
-                assertThat(answer(port, question))
-                        .as(question)
-                        .isEqualTo(answer(peerPort, question));
+            for (String query : QUERIES) {
+                assertThat(normalizedResponse(port, query))
+                        .as(query)
+                        .isEqualTo(normalizedResponse(knotPort, query));
             }
         }
     }
@@ -130,8 +130,8 @@ class StrictIT {
     /**
  * Returns the rcode, flags and sorted records. The zone's own NS records are removed because Knot omits them from the authority section.
  */
-    private static String answer(int port, String question) throws Exception {
-        String[] words = question.split(" ");
+    private static String normalizedResponse(int port, String query) throws Exception {
+        String[] words = query.split(" ");
         return dig(
                         port,
                         "+norecurse",

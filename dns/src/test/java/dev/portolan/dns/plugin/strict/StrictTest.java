@@ -2,15 +2,15 @@ package dev.portolan.dns.plugin.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.Availability;
+import dev.portolan.discovery.MemberAvailability;
 import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.Exporter;
+import dev.portolan.discovery.ServiceExporter;
 import dev.portolan.discovery.ImportType;
 import dev.portolan.discovery.ImportedService;
 import dev.portolan.discovery.ServiceCatalog;
 import dev.portolan.discovery.ServiceName;
-import dev.portolan.dns.fixture.Chain;
-import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.dns.fixture.TestPluginChain;
+import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -20,7 +20,7 @@ import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.io.TempDir;
@@ -38,10 +38,10 @@ import java.util.Optional;
  * Compares the rcode and answer count of responses with and without {@code strict}.
  */
 class StrictTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    private static final ClusterFixture CLUSTER =
-            new ClusterFixture()
+    private static final ClusterDnsFixture CLUSTER =
+            new ClusterDnsFixture()
                     .namespace("shop")
                     .object(
                             "Service",
@@ -66,12 +66,12 @@ class StrictTest {
                 true,
                 ports,
                 List.of(
-                        new Exporter(
+                        new ServiceExporter(
                                 new ClusterName("fra"),
-                                new Availability(true, false, 10),
+                                new MemberAvailability(true, false, 10),
                                 ports,
                                 List.of("192.0.2.1"),
-                                List.of(new Endpoint("10.9.9.9", Optional.of("pod"), true)))),
+                                List.of(new ServiceEndpoint("10.9.9.9", Optional.of("pod"), true)))),
                 Map.of(),
                 List.of());
     }
@@ -99,12 +99,12 @@ class StrictTest {
                     _udp.web.shop.svc.cluster.local       | A   | NXDOMAIN 0 | NXDOMAIN 0
                     10.in-addr.arpa                       | PTR | NXDOMAIN 0 | NOERROR 0
                     """)
-    void namesOfACluster(String name, String type, String asCoreDns, String strictly) {
+    void correctsClusterZoneResponses(String name, String type, String expectedDefault, String expectedStrict) {
         String plugins = "kubernetes cluster.local in-addr.arpa";
 
-        assertThat(ask(chain(plugins, CLUSTER.source()), name, type)).isEqualTo(asCoreDns);
-        assertThat(ask(chain("strict\n" + plugins, CLUSTER.source()), name, type))
-                .isEqualTo(strictly);
+        assertThat(resolve(chain(plugins, CLUSTER.source()), name, type)).isEqualTo(expectedDefault);
+        assertThat(resolve(chain("strict\n" + plugins, CLUSTER.source()), name, type))
+                .isEqualTo(expectedStrict);
     }
 
     @ParameterizedTest
@@ -123,11 +123,11 @@ class StrictTest {
                     fra.db.shop.svc.clusterset.local         | A   | NXDOMAIN 0 | NOERROR 0
                     tyo.db.shop.svc.clusterset.local         | A   | NXDOMAIN 0 | NXDOMAIN 0
                     """)
-    void namesOfTheClusterSet(String name, String type, String asCoreDns, String strictly) {
-        assertThat(ask(Chain.of(block("portolan"), () -> Optional.of(CATALOG)), name, type))
-                .isEqualTo(asCoreDns);
-        assertThat(ask(Chain.of(block("strict\nportolan"), () -> Optional.of(CATALOG)), name, type))
-                .isEqualTo(strictly);
+    void correctsClusterSetZoneResponses(String name, String type, String expectedDefault, String expectedStrict) {
+        assertThat(resolve(TestPluginChain.of(block("portolan"), () -> Optional.of(CATALOG)), name, type))
+                .isEqualTo(expectedDefault);
+        assertThat(resolve(TestPluginChain.of(block("strict\nportolan"), () -> Optional.of(CATALOG)), name, type))
+                .isEqualTo(expectedStrict);
     }
 
     /**
@@ -142,45 +142,45 @@ class StrictTest {
                     example.org       | www.example.org   | ANY | NOERROR 0 SOA  | NOERROR 1 NS
                     empty.example.org | empty.example.org | TXT | NXDOMAIN 0 SOA | NOERROR 0 SOA
                     """)
-    void namesInFiles(String zone, String name, String type, String asCoreDns, String strictly)
+    void correctsZoneFileResponses(String zone, String name, String type, String expectedDefault, String expectedStrict)
             throws IOException {
-        Path file = folder.resolve("db");
-        String start = "@ 60 SOA ns hostmaster 1 3600 600 86400 60\n@ 60 NS ns.example.com.\n";
+        Path file = directory.resolve("db");
+        String apexRecords = "@ 60 SOA ns hostmaster 1 3600 600 86400 60\n@ 60 NS ns.example.com.\n";
         Files.writeString(
                 file,
                 zone.startsWith("empty")
-                        ? start
-                        : start + "www 60 A 192.0.2.1\nalias 60 CNAME www\n");
+                        ? apexRecords
+                        : apexRecords + "www 60 A 192.0.2.1\nalias 60 CNAME www\n");
         String plugins = "file " + file + " " + zone;
 
-        assertThat(askWithAuthority(chain(plugins, KubernetesSource.NONE), name, type))
-                .isEqualTo(asCoreDns);
-        assertThat(askWithAuthority(chain("strict\n" + plugins, KubernetesSource.NONE), name, type))
-                .isEqualTo(strictly);
+        assertThat(resolveWithAuthority(chain(plugins, KubernetesSource.NONE), name, type))
+                .isEqualTo(expectedDefault);
+        assertThat(resolveWithAuthority(chain("strict\n" + plugins, KubernetesSource.NONE), name, type))
+                .isEqualTo(expectedStrict);
     }
 
-    private static Chain chain(String plugins, KubernetesSource source) {
-        return Chain.of(block(plugins), source, Chain::handedOn);
+    private static TestPluginChain chain(String plugins, KubernetesSource source) {
+        return TestPluginChain.of(block(plugins), source, TestPluginChain::fallthroughReply);
     }
 
     private static String block(String plugins) {
         return ". clusterset.local {\nbind 127.0.0.1\n" + plugins + "\n}\n";
     }
 
-    private static String ask(Chain chain, String name, String type) {
-        return text(reply(chain, name, type));
+    private static String resolve(TestPluginChain chain, String name, String type) {
+        return summarize(reply(chain, name, type));
     }
 
-    private static String askWithAuthority(Chain chain, String name, String type) {
+    private static String resolveWithAuthority(TestPluginChain chain, String name, String type) {
         Reply reply = reply(chain, name, type);
-        return text(reply) + " " + RecordType.name(reply.authority().getFirst().type());
+        return summarize(reply) + " " + RecordType.name(reply.authority().getFirst().type());
     }
 
-    private static String text(Reply reply) {
+    private static String summarize(Reply reply) {
         return ResponseCode.name(reply.code()) + " " + reply.answers().size();
     }
 
-    private static Reply reply(Chain chain, String name, String type) {
-        return chain.ask(Query.of(DomainName.parse(name), RecordType.named(type).orElseThrow()));
+    private static Reply reply(TestPluginChain chain, String name, String type) {
+        return chain.query(Query.of(DomainName.parse(name), RecordType.parse(type).orElseThrow()));
     }
 }

@@ -1,15 +1,15 @@
 package dev.portolan.dns.plugin.template;
 
-import static dev.portolan.dns.fixture.Plugins.quoted;
+import static dev.portolan.dns.fixture.CorefilePlugins.quoted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
-import dev.portolan.dns.fixture.Plugins;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.fixture.CorefilePlugins;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
@@ -34,38 +34,38 @@ import java.util.stream.Stream;
 /**
  * Runs the table-driven tests of CoreDNS's template plugin. For a row without a Corefile, one is generated from the row's fields.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TemplateConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     /**
  * The rcode with which CoreDNS's tests mark a response from the next plugin.
  */
-    private static final int NEXT = 3841;
+    private static final int FALLTHROUGH_RCODE = 3841;
 
     static Stream<Case> cases() {
-        return Cases.select("dns-cases.json", node -> node.path("kind").asText().equals("template"))
+        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals("template"))
                 .stream()
                 .map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void answersAsCoreDnsDoes(Case given) throws IOException {
-        JsonNode json = given.json();
+    void answersLikeCoreDns(Case testCase) throws IOException {
+        JsonNode json = testCase.json();
         JsonNode fields = json.path("fields");
-        int type = RecordType.named(json.path("qtype").asText("A")).orElseThrow();
+        int type = RecordType.parse(json.path("qtype").asText("A")).orElseThrow();
         Request request =
-                Requests.from(
+                DnsTestRequests.from(
                         InetAddress.ofLiteral("10.240.0.1"),
                         Query.of(DomainName.parse(json.path("qname").asText()), type),
-                        Request.Whole.NOTHING);
+                        Request.InternalResolver.REFUSE_ALL);
 
         Reply reply =
-                Plugins.of("template", given.corefile())
-                        .serve(request, asked -> Reply.failure(NEXT, "next", ""));
+                CorefilePlugins.of("template", testCase.corefile())
+                        .serve(request, forwarded -> Reply.failure(FALLTHROUGH_RCODE, "next", ""));
 
-        assertThat(reply.code()).as("%s", reply.error()).isEqualTo(given.code());
+        assertThat(reply.code()).as("%s", reply.error()).isEqualTo(testCase.expectedRcode());
         if (fields.has("expectedAnswer")) {
             List<String> expected = new ArrayList<>();
             for (JsonNode line : fields.path("expectedAnswer")) {
@@ -74,7 +74,7 @@ class TemplateConformanceTest {
             assertThat(reply.answers())
                     .extracting(ResourceRecord::toString)
                     .containsExactlyElementsOf(expected);
-        } else if (reply.code() != NEXT && reply.code() != ResponseCode.SERVFAIL) {
+        } else if (reply.code() != FALLTHROUGH_RCODE && reply.code() != ResponseCode.SERVFAIL) {
             JsonNode template = fields.path("tmpl");
             assertThat(reply.answers()).hasSize(template.path("answer").size());
             assertThat(reply.authority()).hasSize(template.path("authority").size());
@@ -91,11 +91,11 @@ class TemplateConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("template", PASSED.get(), 0);
+        ConformanceCases.report("template", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {
-        int code() {
+        int expectedRcode() {
             JsonNode code = json.path("fields").path("expectedCode");
             return switch (code.asText()) {
                 case "" -> ResponseCode.NOERROR;
@@ -111,10 +111,10 @@ class TemplateConformanceTest {
                 return json.path("fields").path("config").asText();
             }
             var lines = new StringBuilder("template ANY ANY . {\n");
-            calls(template.path("regex"), "match", 0, lines);
-            calls(template.path("answer"), "answer", 1, lines);
-            calls(template.path("authority"), "authority", 1, lines);
-            calls(template.path("additional"), "additional", 1, lines);
+            appendOptions(template.path("regex"), "match", 0, lines);
+            appendOptions(template.path("answer"), "answer", 1, lines);
+            appendOptions(template.path("authority"), "authority", 1, lines);
+            appendOptions(template.path("additional"), "additional", 1, lines);
             switch (template.path("rcode").asText()) {
                 case "dns.RcodeServerFailure" -> lines.append("rcode SERVFAIL\n");
                 case "dns.RcodeNameError" -> lines.append("rcode NXDOMAIN\n");
@@ -134,12 +134,12 @@ class TemplateConformanceTest {
         /**
  * Appends a Corefile line for the text of each Go call {@code MustCompile(text)} or {@code newTemplate(name, text)}.
  */
-        private static void calls(JsonNode calls, String property, int text, StringBuilder lines) {
+        private static void appendOptions(JsonNode calls, String property, int argumentIndex, StringBuilder lines) {
             for (JsonNode call : calls) {
-                JsonNode made = text == 0 ? call : call.path("args").path(0);
+                JsonNode innerCall = argumentIndex == 0 ? call : call.path("args").path(0);
                 lines.append(property)
                         .append(' ')
-                        .append(quoted(made.path("args").path(text).asText()))
+                        .append(quoted(innerCall.path("args").path(argumentIndex).asText()))
                         .append('\n');
             }
         }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.Plugins;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.CorefilePlugins;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -27,7 +27,7 @@ import java.util.List;
 
 class TemplatePluginTest {
     private static final Plugin PLUGIN =
-            Plugins.of(
+            CorefilePlugins.of(
                     "template",
                     """
                     template IN A ip.example {
@@ -50,9 +50,9 @@ class TemplatePluginTest {
                     }
                     """);
 
-    private static Reply ask(String name) {
-        Request.Whole whole =
-                (query, arrival, depth) ->
+    private static Reply resolve(String name) {
+        Request.InternalResolver resolver =
+                (query, connectionInfo, depth) ->
                         Reply.answer(
                                 "",
                                 List.of(
@@ -60,16 +60,16 @@ class TemplatePluginTest {
                                                 query.name(), 5, new byte[] {10, 0, 0, 9})),
                                 List.of());
         return PLUGIN.serve(
-                Requests.from(
+                DnsTestRequests.from(
                         InetAddress.getLoopbackAddress(),
                         Query.of(DomainName.parse(name), RecordType.A),
-                        whole),
+                        resolver),
                 request -> Reply.failure(ResponseCode.REFUSED, "next", ""));
     }
 
     @Test
-    void writesTheAnswerOutOfTheName() {
-        Reply reply = ask("10-1-2-3.IP.example.");
+    void buildsAnswerFromQueryName() {
+        Reply reply = resolve("10-1-2-3.IP.example.");
 
         assertThat(reply.authoritative()).isTrue();
         assertThat(reply.answers())
@@ -81,23 +81,23 @@ class TemplatePluginTest {
     }
 
     @Test
-    void whatDoesNotFitGoesToTheNextPlugin() {
-        assertThat(ask("8-8-8-8.ip.example.").source()).isEqualTo("next");
-        assertThat(ask("www.ip.example.").source()).isEqualTo("next");
-        assertThat(ask("elsewhere.").source()).isEqualTo("next");
+    void unmatchedQueryFallsThrough() {
+        assertThat(resolve("8-8-8-8.ip.example.").source()).isEqualTo("next");
+        assertThat(resolve("www.ip.example.").source()).isEqualTo("next");
+        assertThat(resolve("elsewhere.").source()).isEqualTo("next");
     }
 
     @Test
-    void followsAliases() {
-        assertThat(ask("alias.example.").answers())
+    void followsCname() {
+        assertThat(resolve("alias.example.").answers())
                 .extracting(ResourceRecord::type)
                 .containsExactly(RecordType.CNAME, RecordType.A);
         assertThat(PLUGIN.mayBlock()).isTrue();
     }
 
     @Test
-    void tellsWhyThereIsNothing() {
-        Reply reply = ask("a.gone.example.");
+    void returnsConfiguredRcodeAuthorityAndExtendedError() {
+        Reply reply = resolve("a.gone.example.");
 
         assertThat(reply.code()).isEqualTo(ResponseCode.NXDOMAIN);
         assertThat(reply.authority())
@@ -107,8 +107,8 @@ class TemplatePluginTest {
     }
 
     @Test
-    void aTextThatIsNoRecordIsAFailure() {
-        Reply reply = ask("broken.example.");
+    void invalidRecordYieldsServfail() {
+        Reply reply = resolve("broken.example.");
 
         assertThat(reply.code()).isEqualTo(ResponseCode.SERVFAIL);
         assertThat(reply.error()).contains("nonsense");
@@ -126,8 +126,8 @@ class TemplatePluginTest {
                     rcode NONSENSE              | invalid response code NONSENSE
                     nonsense                    | unknown property 'nonsense'
                     """)
-    void problemsHaveTheirLine(String property, String message) {
-        List<Problem> problems =
+    void reportsInvalidOptionWithLineNumber(String property, String message) {
+        List<CorefileProblem> problems =
                 DnsServer.check(
                         Corefile.parse(".:0 {\ntemplate IN A {\n" + property + "\n}\n}"),
                         DnsOptions.DEFAULT);
@@ -142,15 +142,15 @@ class TemplatePluginTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"expr", "var bad"})
-    void anExpressionThatFailsDoesNotFallThrough(String property) {
+    void failingExpressionDoesNotFallThrough(String property) {
         Plugin plugin =
-                Plugins.of(
+                CorefilePlugins.of(
                         "template",
                         "template IN A . {\n%s incidr(name(), '10.0.0.0/8')\nfallthrough\n}"
                                 .formatted(property));
         Reply reply =
                 plugin.serve(
-                        Requests.of(Query.of(DomainName.parse("a.example."), RecordType.A)),
+                        DnsTestRequests.of(Query.of(DomainName.parse("a.example."), RecordType.A)),
                         _ -> Reply.failure(ResponseCode.REFUSED, "next", ""));
         assertThat(reply.code()).isEqualTo(ResponseCode.SERVFAIL);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.Problem;
-import dev.portolan.dns.fixture.Certificates;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -18,11 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 class TlsSetupTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @BeforeAll
     static void writeCertificates() throws Exception {
-        var certificates = new Certificates(folder);
+        var certificates = new DnsTestCertificates(directory);
         certificates.issue("one", "EC");
         certificates.issue("two", "EC");
         certificates.issue("rsa", "RSA");
@@ -41,8 +41,8 @@ class TlsSetupTest {
                 "one.key one.key | one.key",
                 "one.pem one.pem | has no private key",
             })
-    void filesMustBeThereAndFitTogether(String files, String problem) {
-        List<Problem> problems = check("tls://. {\n tls " + inFolder(files) + "\n whoami\n}\n");
+    void requiresExistingAndMatchingFiles(String files, String problem) {
+        List<CorefileProblem> problems = check("tls://. {\n tls " + inDirectory(files) + "\n whoami\n}\n");
 
         if (problem == null) {
             assertThat(problems).isEmpty();
@@ -56,8 +56,8 @@ class TlsSetupTest {
     }
 
     @Test
-    void blocksOfOneAddressHaveOneCertificate() {
-        String first = "tls://a.org {\n tls " + inFolder("one.pem one.key") + "\n whoami\n}\n";
+    void blocksOnSameAddressMustShareCertificate() {
+        String first = "tls://a.org {\n tls " + inDirectory("one.pem one.key") + "\n whoami\n}\n";
 
         assertThat(check(first + "tls://b.org {\n whoami\n}\n")).isEmpty();
         assertThat(check(first + first.replace("a.org", "b.org"))).isEmpty();
@@ -70,11 +70,11 @@ class TlsSetupTest {
                                 + " tls://:853 has another tls");
     }
 
-    private static String inFolder(String files) {
-        return folder + "/" + files.replace(" ", " " + folder + "/");
+    private static String inDirectory(String files) {
+        return directory + "/" + files.replace(" ", " " + directory + "/");
     }
 
-    private static List<Problem> check(String corefile) {
+    private static List<CorefileProblem> check(String corefile) {
         return DnsServer.check(Corefile.parse(corefile), DnsOptions.DEFAULT);
     }
 }

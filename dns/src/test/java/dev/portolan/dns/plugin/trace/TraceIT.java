@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.OnePlugin;
-import dev.portolan.dns.fixture.Tool;
-import dev.portolan.dns.plugin.MustWait;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -49,10 +49,10 @@ import java.util.stream.Collectors;
  */
 @Timeout(120)
 class TraceIT {
-    private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
-    private static final String CLIENT = "00f067aa0ba902b7";
+    private static final String TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736";
+    private static final String CLIENT_SPAN_ID = "00f067aa0ba902b7";
 
-    private final FakeCollector collector = new FakeCollector();
+    private final FakeTraceCollector collector = new FakeTraceCollector();
 
     TraceIT() throws IOException {}
 
@@ -62,20 +62,20 @@ class TraceIT {
     }
 
     @Test
-    void aQueryIsATraceWithASpanForEachPluginThatItPasses() throws Exception {
-        serve(
+    void emitsNestedSpanForEachPlugin() throws Exception {
+        withServer(
                 ".:0",
                 "trace %s {\nservice dns-fra\n}\nminimal\ncache\nwhoami",
-                port -> Tool.dig(port, "www.example.org"));
+                port -> DnsTools.dig(port, "www.example.org"));
 
         Map<String, Span> spans =
-                zipkin().stream().collect(Collectors.toMap(Span::name, Function.identity()));
+                receivedZipkinSpans().stream().collect(Collectors.toMap(Span::name, Function.identity()));
         assertThat(spans).containsOnlyKeys("servedns", "cache", "minimal", "whoami");
-        Span whole = spans.get("servedns");
-        assertThat(whole.localServiceName()).isEqualTo("dns-fra");
-        assertThat(whole.kind()).isEqualTo(Span.Kind.SERVER);
-        assertThat(whole.parentId()).isNull();
-        assertThat(whole.tags())
+        Span root = spans.get("servedns");
+        assertThat(root.localServiceName()).isEqualTo("dns-fra");
+        assertThat(root.kind()).isEqualTo(Span.Kind.SERVER);
+        assertThat(root.parentId()).isNull();
+        assertThat(root.tags())
                 .containsExactlyInAnyOrderEntriesOf(
                         Map.of(
                                 "coredns.io/name", "www.example.org.",
@@ -83,110 +83,110 @@ class TraceIT {
                                 "coredns.io/proto", "udp",
                                 "coredns.io/remote", "127.0.0.1",
                                 "coredns.io/rcode", "NOERROR"));
-        assertThat(spans.get("cache").parentId()).isEqualTo(whole.id());
+        assertThat(spans.get("cache").parentId()).isEqualTo(root.id());
         assertThat(spans.get("minimal").parentId()).isEqualTo(spans.get("cache").id());
         assertThat(spans.get("whoami").parentId()).isEqualTo(spans.get("minimal").id());
     }
 
     @Test
-    void oneQueryOfSoManyIsTracedAlsoWhenTheyAreAskedAgainOnAnotherThread() throws Exception {
-        OnePlugin trace = OnePlugin.of("trace " + collector.address() + " {\nevery 3\n}");
+    void samplingCountsRetriedQueryOnce() throws Exception {
+        PluginUnderTest trace = PluginUnderTest.of("trace " + collector.address() + " {\nevery 3\n}");
         Query query = Query.of(DomainName.parse("www.example.org."), RecordType.A);
-        try (AutoCloseable _ = trace.parts().preparations().getFirst().get()) {
+        try (AutoCloseable _ = trace.context().startupTasks().getFirst().get()) {
             for (int i = 0; i < 9; i++) {
                 assertThatThrownBy(() ->
-                                trace.ask(
+                                trace.query(
                                         query,
                                         request -> {
-                                            throw new MustWait();
+                                            throw new WouldBlockSignal();
                                         }))
-                        .isInstanceOf(MustWait.class);
-                trace.ask(query, request -> Reply.failure(ResponseCode.REFUSED, "", ""));
+                        .isInstanceOf(WouldBlockSignal.class);
+                trace.query(query, request -> Reply.failure(ResponseCode.REFUSED, "", ""));
             }
         }
 
-        assertThat(zipkin())
+        assertThat(receivedZipkinSpans())
                 .hasSize(3)
                 .allSatisfy(span ->
                         assertThat(span.tags()).containsEntry("coredns.io/rcode", "REFUSED"));
     }
 
     @Test
-    void aClientThatIsTracedFindsTheQueryInItsTrace() throws Exception {
-        serve("https://.:0", "trace %s\nwhoami", port -> askOverHttp(port));
+    void continuesClientTrace() throws Exception {
+        withServer("https://.:0", "trace %s\nwhoami", port -> queryOverHttp(port));
 
-        assertThat(zipkin())
+        assertThat(receivedZipkinSpans())
                 .filteredOn(span -> span.name().equals("servedns"))
                 .singleElement()
                 .satisfies(span -> {
-                    assertThat(span.traceId()).isEqualTo(TRACE);
-                    assertThat(span.parentId()).isEqualTo(CLIENT);
+                    assertThat(span.traceId()).isEqualTo(TRACE_ID);
+                    assertThat(span.parentId()).isEqualTo(CLIENT_SPAN_ID);
                 });
     }
 
     @Test
-    void orSharesItsSpan() throws Exception {
-        serve("https://.:0", "trace %s {\nclient_server\n}\nwhoami", port -> askOverHttp(port));
+    void clientServerOptionSharesClientSpan() throws Exception {
+        withServer("https://.:0", "trace %s {\nclient_server\n}\nwhoami", port -> queryOverHttp(port));
 
-        assertThat(zipkin())
+        assertThat(receivedZipkinSpans())
                 .hasSize(2)
-                .allSatisfy(span -> assertThat(span.traceId()).isEqualTo(TRACE))
+                .allSatisfy(span -> assertThat(span.traceId()).isEqualTo(TRACE_ID))
                 .anySatisfy(span -> {
-                    assertThat(span.id()).isEqualTo(CLIENT);
+                    assertThat(span.id()).isEqualTo(CLIENT_SPAN_ID);
                     assertThat(span.shared()).isTrue();
                 })
-                .anySatisfy(span -> assertThat(span.parentId()).isEqualTo(CLIENT));
+                .anySatisfy(span -> assertThat(span.parentId()).isEqualTo(CLIENT_SPAN_ID));
     }
 
     @Test
-    void theAgentOfDatadogGetsWholeTraces() throws Exception {
-        serve(
+    void exportsToDatadogGroupedByTrace() throws Exception {
+        withServer(
                 ".:0",
                 "trace datadog %s {\ndatadog_analytics_rate 0.5\n}\nwhoami",
                 port -> {
-                    Tool.dig(port, "www.example.org");
-                    Tool.dig(port, "www.example.org", "AAAA");
+                    DnsTools.dig(port, "www.example.org");
+                    DnsTools.dig(port, "www.example.org", "AAAA");
                 });
 
-        assertThat(collector.received())
-                .allSatisfy(one -> assertThat(one.what()).isEqualTo("PUT /v0.3/traces"));
-        JsonNode traces = new ObjectMapper().readTree(collector.received().getFirst().bytes());
+        assertThat(collector.requests())
+                .allSatisfy(request -> assertThat(request.methodAndPath()).isEqualTo("PUT /v0.3/traces"));
+        JsonNode traces = new ObjectMapper().readTree(collector.requests().getFirst().bytes());
         for (JsonNode trace : traces) {
-            JsonNode inner = trace.get(0);
-            JsonNode whole = trace.get(1);
-            assertThat(inner.path("name").asText()).isEqualTo("whoami");
-            assertThat(whole.path("name").asText()).isEqualTo("servedns");
-            assertThat(whole.path("service").asText()).isEqualTo("coredns");
-            assertThat(whole.path("parent_id").asInt()).isZero();
-            assertThat(whole.path("metrics").path("_dd1.sr.eausr").asDouble()).isEqualTo(0.5);
-            assertThat(whole.path("duration").asLong()).isPositive();
-            assertThat(inner.path("parent_id")).isEqualTo(whole.path("span_id"));
-            assertThat(inner.path("trace_id")).isEqualTo(whole.path("trace_id"));
+            JsonNode child = trace.get(0);
+            JsonNode root = trace.get(1);
+            assertThat(child.path("name").asText()).isEqualTo("whoami");
+            assertThat(root.path("name").asText()).isEqualTo("servedns");
+            assertThat(root.path("service").asText()).isEqualTo("coredns");
+            assertThat(root.path("parent_id").asInt()).isZero();
+            assertThat(root.path("metrics").path("_dd1.sr.eausr").asDouble()).isEqualTo(0.5);
+            assertThat(root.path("duration").asLong()).isPositive();
+            assertThat(child.path("parent_id")).isEqualTo(root.path("span_id"));
+            assertThat(child.path("trace_id")).isEqualTo(root.path("trace_id"));
         }
     }
 
     @Test
-    void openTelemetryHasItsOwnProtocol() throws Exception {
-        serve(".:0", "trace otlp %s\nwhoami", port -> Tool.dig(port, "www.example.org"));
+    void exportsOverOtlp() throws Exception {
+        withServer(".:0", "trace otlp %s\nwhoami", port -> DnsTools.dig(port, "www.example.org"));
 
-        assertThat(collector.received())
+        assertThat(collector.requests())
                 .singleElement()
-                .satisfies(one -> {
-                    assertThat(one.what()).isEqualTo("POST /v1/traces");
-                    assertThat(one.body()).contains("servedns", "whoami", "www.example.org.");
+                .satisfies(request -> {
+                    assertThat(request.methodAndPath()).isEqualTo("POST /v1/traces");
+                    assertThat(request.body()).contains("servedns", "whoami", "www.example.org.");
                 });
     }
 
-    private List<Span> zipkin() {
+    private List<Span> receivedZipkinSpans() {
         List<Span> spans = new ArrayList<>();
-        for (FakeCollector.Received one : collector.received()) {
-            assertThat(one.what()).isEqualTo("POST /api/v2/spans");
-            spans.addAll(SpanBytesDecoder.JSON_V2.decodeList(one.bytes()));
+        for (FakeTraceCollector.RecordedRequest request : collector.requests()) {
+            assertThat(request.methodAndPath()).isEqualTo("POST /api/v2/spans");
+            spans.addAll(SpanBytesDecoder.JSON_V2.decodeList(request.bytes()));
         }
         return spans;
     }
 
-    private static void askOverHttp(int port) throws IOException, InterruptedException {
+    private static void queryOverHttp(int port) throws IOException, InterruptedException {
         byte[] query = new byte[17 + 12];
         query[5] = 1;
         byte[] question = {3, 'w', 'w', 'w', 7, 'e', 'x', 'a', 'm', 'p', 'l', 'e', 0, 0, 1, 0, 1};
@@ -198,7 +198,7 @@ class TraceIT {
             HttpResponse<byte[]> response =
                     client.send(
                             HttpRequest.newBuilder(URI.create(url))
-                                    .header("traceparent", "00-" + TRACE + "-" + CLIENT + "-01")
+                                    .header("traceparent", "00-" + TRACE_ID + "-" + CLIENT_SPAN_ID + "-01")
                                     .build(),
                             HttpResponse.BodyHandlers.ofByteArray());
             assertThat(response.statusCode()).isEqualTo(200);
@@ -209,24 +209,24 @@ class TraceIT {
  * Sends queries to the server on a port.
  */
     @FunctionalInterface
-    private interface Asking {
-        void ask(int port) throws Exception;
+    private interface ClientAction {
+        void run(int port) throws Exception;
     }
 
     /**
  * Starts a server, runs the action, and closes the server, which flushes all spans.
  */
-    private void serve(String key, String directives, Asking asking) throws Exception {
+    private void withServer(String key, String directives, ClientAction action) throws Exception {
         try (DnsServer server =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty()),
                         Corefile.parse(
                                 key + " {\n" + directives.formatted(collector.address()) + "\n}\n"),
-                        new MemoryStore(),
+                        new DnsTestStore(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1))) {
-            asking.ask(server.addresses().values().iterator().next().getPort());
+            action.run(server.addresses().values().iterator().next().getPort());
         }
     }
 }

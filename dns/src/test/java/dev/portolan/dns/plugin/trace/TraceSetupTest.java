@@ -31,14 +31,14 @@ class TraceSetupTest {
                     trace {;zipkin_max_batch_interval 3;} | 3 | is not a duration
                     trace {;sampler 3;}                   | 3 | sampler
                     """)
-    void refusesWhatMakesNoSense(String directives, int line, String why) {
+    void reportsInvalidDirectiveWithLineNumber(String directives, int line, String message) {
         var corefile = Corefile.parse(". {\n" + directives.replace(';', '\n') + "\n}");
 
         assertThat(DnsServer.check(corefile, DnsOptions.DEFAULT))
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.line()).isEqualTo(line);
-                    assertThat(problem.message()).startsWith("plugin/trace: ").contains(why);
+                    assertThat(problem.message()).startsWith("plugin/trace: ").contains(message);
                 });
     }
 }

@@ -3,18 +3,18 @@ package dev.portolan.dns.plugin.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.Cidr;
-import dev.portolan.dns.fixture.Requests;
-import dev.portolan.dns.plugin.Handler;
-import dev.portolan.dns.plugin.Metadata;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.Transport;
-import dev.portolan.dns.plugin.file.ZoneReplies;
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.Rules;
+import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.dns.zone.Zone;
 import dev.portolan.dns.zone.ZoneFile;
 
@@ -50,19 +50,19 @@ class TransferPluginTest {
         "192.0.2.9,    UDP, IXFR, 6,  NOERROR, 1",
         "192.0.2.9,    TCP, IXFR, -1, NOERROR, 4",
     })
-    void givesTheZoneToWhoMayHaveIt(
-            String client, Transport transport, String type, long has, String code, int records)
+    void transfersZoneOnlyToAllowedClients(
+            String client, DnsTransport transport, String type, long clientSerial, String code, int expectedRecords)
             throws IOException {
         Zone zone =
                 ZoneFile.parse(
                         "@ 60 SOA ns hostmaster 7 2 3 4 5\n@ 60 NS ns\nns 60 A 192.0.2.1\n",
                         ORIGIN);
-        int wanted = type.equals("AXFR") ? RecordType.AXFR : RecordType.IXFR;
+        int queryType = type.equals("AXFR") ? RecordType.AXFR : RecordType.IXFR;
 
-        Reply reply = ask(zone, client, transport, query(wanted, has));
+        Reply reply = requestTransfer(zone, client, transport, query(queryType, clientSerial));
 
         assertThat(ResponseCode.name(reply.code())).isEqualTo(code);
-        assertThat(reply.answers()).hasSize(records);
+        assertThat(reply.answers()).hasSize(expectedRecords);
     }
 
     /**
@@ -77,32 +77,32 @@ class TransferPluginTest {
         "TCP, 5, 1,  102",
         "UDP, 5, 1,  1",
     })
-    void givesWhatHasChanged(Transport transport, long has, int changed, int records)
+    void ixfrReturnsOnlyChanges(DnsTransport transport, long clientSerial, int changedHosts, int expectedRecords)
             throws IOException {
-        Zone zone = hosts(7, changed).after(hosts(6, 0));
+        Zone zone = zoneWithHosts(7, changedHosts).withHistoryFrom(zoneWithHosts(6, 0));
 
-        Reply reply = ask(zone, "192.0.2.9", transport, query(RecordType.IXFR, has));
+        Reply reply = requestTransfer(zone, "192.0.2.9", transport, query(RecordType.IXFR, clientSerial));
 
-        assertThat(reply.answers()).hasSize(records);
+        assertThat(reply.answers()).hasSize(expectedRecords);
     }
 
-    private static Zone hosts(int serial, int changed) throws IOException {
+    private static Zone zoneWithHosts(int serial, int changedHosts) throws IOException {
         var text = new StringBuilder("@ 60 SOA ns hostmaster " + serial + " 2 3 4 5\n");
         for (int i = 0; i < 100; i++) {
-            text.append("h%d 60 A 10.0.%d.%d%n".formatted(i, i < changed ? 1 : 0, i));
+            text.append("h%d 60 A 10.0.%d.%d%n".formatted(i, i < changedHosts ? 1 : 0, i));
         }
         return ZoneFile.parse(text.toString(), ORIGIN);
     }
 
-    private Reply ask(Zone zone, String client, Transport transport, Query query) {
-        Handler file =
+    private Reply requestTransfer(Zone zone, String client, DnsTransport transport, Query query) {
+        QueryHandler file =
                 request ->
-                        new ZoneReplies("file", List.of(), Rules.COREDNS)
-                                .reply(request, Optional.of(zone), TransferPluginTest::nobody);
+                        new ZoneResponder("file", List.of(), AnswerRules.COREDNS)
+                                .respond(request, Optional.of(zone), TransferPluginTest::failIfCalled);
         return transfer.serve(request(client, transport, query), file);
     }
 
-    private static Query query(int type, long has) {
+    private static Query query(int type, long clientSerial) {
         return new Query(
                 1,
                 0,
@@ -112,20 +112,20 @@ class TransferPluginTest {
                 RecordType.CLASS_IN,
                 Optional.empty(),
                 Optional.empty(),
-                has < 0 ? OptionalLong.empty() : OptionalLong.of(has));
+                clientSerial < 0 ? OptionalLong.empty() : OptionalLong.of(clientSerial));
     }
 
     @ParameterizedTest
     @CsvSource({"example.org., 0", "x.lab.example.org., 1", "example.com., -1"})
-    void theRuleOfTheLongestZoneCounts(String name, int index) {
+    void ruleWithLongestZoneWins(String name, int index) {
         List<TransferRule> rules =
                 List.of(rule("example.org.", "0.0.0.0/0"), rule("lab.example.org.", "0.0.0.0/0"));
 
-        assertThat(TransferPlugin.rule(rules, DomainName.parse(name)).map(rules::indexOf))
+        assertThat(TransferPlugin.findRule(rules, DomainName.parse(name)).map(rules::indexOf))
                 .isEqualTo(index < 0 ? Optional.empty() : Optional.of(index));
     }
 
-    private static Reply nobody(Request request) {
+    private static Reply failIfCalled(Request request) {
         throw new AssertionError("the query must not reach the next plugin");
     }
 
@@ -139,16 +139,16 @@ class TransferPluginTest {
                 Optional.empty());
     }
 
-    private static Request request(String client, Transport transport, Query query) {
+    private static Request request(String client, DnsTransport transport, Query query) {
         Request request =
-                Requests.from(InetAddress.ofLiteral(client), query, Request.Whole.NOTHING);
-        Request.Arrival arrival = request.arrival();
+                DnsTestRequests.from(InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
+        Request.ConnectionInfo connectionInfo = request.connectionInfo();
         return new Request(
                 query,
-                new Request.Arrival(arrival.client(), arrival.local(), transport, arrival.server()),
+                new Request.ConnectionInfo(connectionInfo.client(), connectionInfo.local(), transport, connectionInfo.server()),
                 request.zone(),
-                new Metadata(),
+                new QueryMetadata(),
                 0,
-                request.whole());
+                request.resolver());
     }
 }

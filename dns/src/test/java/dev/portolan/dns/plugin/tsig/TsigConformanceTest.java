@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.dns.conformance.Cases;
-import dev.portolan.dns.fixture.Requests;
+import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
@@ -48,23 +48,23 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Runs CoreDNS's table-driven tests for required signatures and TSIG errors.
  */
-@EnabledIf("dev.portolan.dns.conformance.Cases#present")
+@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TsigConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final DomainName KEY = DomainName.parse("test.key.");
     private static final byte[] SECRET = "a secret of the test".getBytes(StandardCharsets.UTF_8);
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    static Stream<Case> required() {
+    static Stream<Case> requirementCases() {
         return select("TestServeDNS#");
     }
 
-    static Stream<Case> errors() {
+    static Stream<Case> errorCases() {
         return select("TestServeDNSTsigErrors#");
     }
 
     private static Stream<Case> select(String table) {
-        return Cases.select(
+        return ConformanceCases.select(
                         "dns-cases.json",
                         node ->
                                 node.path("kind").asText().equals("tsig")
@@ -74,19 +74,19 @@ class TsigConformanceTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("required")
-    void refusesWhatMustBeSignedAndIsNot(Case given) throws IOException {
-        JsonNode fields = given.json().path("fields");
+    @MethodSource("requirementCases")
+    void refusesUnsignedQueryWhenSignatureIsRequired(Case testCase) throws IOException {
+        JsonNode fields = testCase.json().path("fields");
         var settings =
                 new TsigSettings(
                         List.of(DomainName.parse(fields.path("zones").get(0).asText())),
                         Map.of(KEY, SECRET),
-                        new TsigSettings.Required(
+                        new TsigSettings.CodeSet(
                                 fields.path("allTypes").asBoolean(),
-                                numbers(fields.path("reqTypes"), "Type", Type::value)),
-                        new TsigSettings.Required(
+                                parseCodes(fields.path("reqTypes"), "Type", Type::value)),
+                        new TsigSettings.CodeSet(
                                 fields.path("allOpcodes").asBoolean(),
-                                numbers(fields.path("reqOpCodes"), "Opcode", Opcode::value)));
+                                parseCodes(fields.path("reqOpCodes"), "Opcode", Opcode::value)));
         Message query = query(fields.path("qType").asText("dns.TypeA"));
         query.getHeader().setOpcode(opcode(fields.path("opcode").asText()));
         TSIG key = key(SECRET, NOW);
@@ -97,7 +97,7 @@ class TsigConformanceTest {
         byte[] bytes = serve(settings, query);
 
         var reply = new Message(bytes);
-        assertThat(reply.getRcode()).isEqualTo(code(fields.path("expectRcode")));
+        assertThat(reply.getRcode()).isEqualTo(rcode(fields.path("expectRcode")));
         assertThat(reply.getTSIG() != null).isEqualTo(fields.path("expectTsig").asBoolean());
         if (reply.getTSIG() != null) {
             assertThat(key.verify(reply, bytes, query.getTSIG())).isEqualTo(Rcode.NOERROR);
@@ -106,9 +106,9 @@ class TsigConformanceTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("errors")
-    void saysWhatIsWrongWithASignature(Case given) throws IOException {
-        JsonNode fields = given.json().path("fields");
+    @MethodSource("errorCases")
+    void reportsTsigErrorForInvalidSignature(Case testCase) throws IOException {
+        JsonNode fields = testCase.json().path("fields");
         String error = fields.path("tsigErr").asText();
         Instant clientNow = error.equals("dns.ErrTime") ? NOW.minus(Duration.ofHours(1)) : NOW;
         byte[] secret =
@@ -119,16 +119,16 @@ class TsigConformanceTest {
                 new TsigSettings(
                         List.of(DomainName.ROOT),
                         error.equals("dns.ErrSecret") ? Map.of() : Map.of(KEY, SECRET),
-                        TsigSettings.Required.ALL,
-                        TsigSettings.Required.NONE);
+                        TsigSettings.CodeSet.ALL,
+                        TsigSettings.CodeSet.NONE);
         Message query = query("dns.TypeA");
         key(secret, clientNow).apply(query, null);
 
         var reply = new Message(serve(settings, query));
 
         TSIGRecord tsig = reply.getTSIG();
-        assertThat(reply.getRcode()).isEqualTo(code(fields.path("expectRcode")));
-        assertThat(tsig.getError()).isEqualTo(code(fields.path("expectError")));
+        assertThat(reply.getRcode()).isEqualTo(rcode(fields.path("expectRcode")));
+        assertThat(tsig.getError()).isEqualTo(rcode(fields.path("expectError")));
         assertThat(tsig.getOther() == null ? 0 : tsig.getOther().length)
                 .isEqualTo(fields.path("expectOtherLength").asInt());
         if (fields.path("expectTimeSigned").asText().equals("$clientNow")) {
@@ -139,14 +139,14 @@ class TsigConformanceTest {
 
     private static byte[] serve(TsigSettings settings, Message query) {
         byte[] bytes = query.toWire(65_535);
-        var asked = (QueryDecoder.Result.Asked) QueryDecoder.decode(bytes, bytes.length);
+        var decoded = (QueryDecoder.Result.Valid) QueryDecoder.decode(bytes, bytes.length);
         Reply reply =
                 new TsigPlugin(settings, () -> NOW)
                         .serve(
-                                Requests.of(asked.query()),
+                                DnsTestRequests.of(decoded.query()),
                                 request -> Reply.answer("test", List.of(), List.of()));
         var encoder = new ReplyEncoder();
-        int length = encoder.encode(asked.query(), reply, 512);
+        int length = encoder.encode(decoded.query(), reply, 512);
         return Arrays.copyOf(encoder.buffer(), length);
     }
 
@@ -173,18 +173,18 @@ class TsigConformanceTest {
     /**
  * Parses a Go set whose keys have the form {@code {"$sel":"dns.TypeAXFR"}}.
  */
-    private static Set<Integer> numbers(JsonNode set, String kind, ToIntFunction<String> value) {
-        Set<Integer> numbers = new HashSet<>();
+    private static Set<Integer> parseCodes(JsonNode set, String kind, ToIntFunction<String> value) {
+        Set<Integer> codes = new HashSet<>();
         set.fieldNames()
                 .forEachRemaining(name -> {
                     Matcher matcher = Pattern.compile("dns\\." + kind + "(\\w+)").matcher(name);
                     assertThat(matcher.find()).isTrue();
-                    numbers.add(value.applyAsInt(matcher.group(1).toUpperCase(Locale.ROOT)));
+                    codes.add(value.applyAsInt(matcher.group(1).toUpperCase(Locale.ROOT)));
                 });
-        return numbers;
+        return codes;
     }
 
-    private static int code(JsonNode name) {
+    private static int rcode(JsonNode name) {
         return switch (name.asText().replace("dns.Rcode", "")) {
             case "Success" -> Rcode.NOERROR;
             case "Refused" -> Rcode.REFUSED;
@@ -198,7 +198,7 @@ class TsigConformanceTest {
 
     @AfterAll
     static void report() {
-        Cases.report("dns-tsig", PASSED.get(), 0);
+        ConformanceCases.report("dns-tsig", PASSED.get(), 0);
     }
 
     record Case(JsonNode json) {

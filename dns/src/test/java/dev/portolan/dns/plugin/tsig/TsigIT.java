@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.MemoryStore;
-import dev.portolan.dns.fixture.Tool;
+import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -56,7 +56,7 @@ class TsigIT {
                                 }
                                 """
                                         .formatted(SECRET)),
-                        new MemoryStore(),
+                        new DnsTestStore(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         Clock.systemUTC(),
                         new SplittableRandom(1));
@@ -68,7 +68,7 @@ class TsigIT {
     }
 
     @Test
-    void digTrustsTheAnswer() throws Exception {
+    void digVerifiesSignedResponse() throws Exception {
         for (String transport : List.of("+notcp", "+tcp")) {
             assertThat(dig(transport, "-y", "hmac-sha512:auth.example.key:" + SECRET))
                     .contains("status: NOERROR")
@@ -78,7 +78,7 @@ class TsigIT {
     }
 
     @Test
-    void whoHasNoKeyOrAWrongOneIsTurnedAway() throws Exception {
+    void rejectsMissingOrWrongKey() throws Exception {
         assertThat(dig("+notcp")).contains("status: REFUSED");
         assertThat(dig("-y", "hmac-sha256:auth.example.key:c2VjcmV0"))
                 .contains("status: NOTAUTH")
@@ -93,6 +93,6 @@ class TsigIT {
         List<String> command = new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port)));
         command.addAll(List.of(args));
         command.addAll(List.of("www.auth.example", "A"));
-        return Tool.run("dig", command.toArray(String[]::new));
+        return DnsTools.run("dig", command.toArray(String[]::new));
     }
 }

@@ -18,52 +18,52 @@ import java.util.concurrent.ConcurrentHashMap;
  * The HTTPS implementation of {@link LeaseApi}. A renewal is an update with the last known resourceVersion, so it conflicts if the leader has overwritten the Lease.
  */
 public final class HttpLeaseApi implements LeaseApi, AutoCloseable {
-    private final JsonHttp http;
-    private final InstantSource wall;
+    private final JsonHttpClient http;
+    private final InstantSource clock;
 
     /**
  * The last version of each Lease, so that a renewal preserves fields set by other clients.
  */
-    private final Map<GroupName, Document> objects = new ConcurrentHashMap<>();
+    private final Map<GroupName, Document> lastSeen = new ConcurrentHashMap<>();
 
-    public HttpLeaseApi(ApiEndpoint control, InstantSource wall) {
-        http = new JsonHttp(control);
-        this.wall = wall;
+    public HttpLeaseApi(ApiEndpoint control, InstantSource clock) {
+        http = new JsonHttpClient(control);
+        this.clock = clock;
     }
 
     @Override
-    public Optional<Held> find(GroupName group) {
-        JsonHttp.Answer answer = http.get(path(group));
-        if (answer.code() == 404) {
+    public Optional<VersionedLease> find(GroupName group) {
+        JsonHttpClient.Response response = http.get(path(group));
+        if (response.statusCode() == 404) {
             return Optional.empty();
         }
-        HttpAgentApi.requireSuccess("read the lease of " + group, answer);
-        return Optional.of(held(group, answer.body()));
+        HttpMemberVolumeApi.requireSuccess("read the lease of " + group, response);
+        return Optional.of(parseAndCache(group, response.body()));
     }
 
     @Override
-    public Optional<Held> renew(Held known, VolumeLease lease) {
+    public Optional<VersionedLease> renew(VersionedLease current, VolumeLease lease) {
         Document object =
-                lease.over(
-                                objects.getOrDefault(lease.group(), lease.document(wall.instant())),
-                                wall.instant())
+                lease.mergeInto(
+                                lastSeen.getOrDefault(lease.group(), lease.toDocument(clock.instant())),
+                                clock.instant())
                         .edit(root ->
                                 root.withObject("/metadata")
-                                        .put("resourceVersion", known.resourceVersion()));
-        JsonHttp.Answer answer = http.send("PUT", path(lease.group()), Optional.of(object));
-        if (answer.code() == 409 || answer.code() == 404) {
+                                        .put("resourceVersion", current.resourceVersion()));
+        JsonHttpClient.Response response = http.send("PUT", path(lease.group()), Optional.of(object));
+        if (response.statusCode() == 409 || response.statusCode() == 404) {
             return Optional.empty();
         }
-        HttpAgentApi.requireSuccess("renew the lease of " + lease.group(), answer);
-        return Optional.of(held(lease.group(), answer.body()));
+        HttpMemberVolumeApi.requireSuccess("renew the lease of " + lease.group(), response);
+        return Optional.of(parseAndCache(lease.group(), response.body()));
     }
 
-    private Held held(GroupName group, Document object) {
+    private VersionedLease parseAndCache(GroupName group, Document object) {
         try {
-            Held held =
-                    new Held(VolumeLease.read(object), object.text("metadata", "resourceVersion"));
-            objects.put(group, object);
-            return held;
+            VersionedLease parsed =
+                    new VersionedLease(VolumeLease.read(object), object.text("metadata", "resourceVersion"));
+            lastSeen.put(group, object);
+            return parsed;
         } catch (DocumentException e) {
             throw new ReplicationException("the lease of " + group + " is unreadable", e);
         }

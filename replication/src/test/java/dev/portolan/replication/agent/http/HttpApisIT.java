@@ -40,22 +40,22 @@ import java.util.concurrent.ConcurrentHashMap;
 @Timeout(30)
 class HttpApisIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
-    private static final String LEASE =
+    private static final String LEASE_PATH =
             "/apis/coordination.k8s.io/v1/namespaces/portolan-system/leases/volume-shop-orders-data";
-    private static final String GROUPS = "/apis/portolan.dev/v1alpha1";
-    private static final VolumeLease HELD =
+    private static final String API_PREFIX = "/apis/portolan.dev/v1alpha1";
+    private static final VolumeLease CURRENT_LEASE =
             new VolumeLease(GROUP, new Epoch(3), new ClusterName("fra"), Duration.ofSeconds(4));
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
     private HttpServer server;
-    private volatile String source = "";
-    private long version;
+    private volatile String clientAddress = "";
+    private long resourceVersion;
 
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handle);
         server.start();
     }
 
@@ -65,30 +65,30 @@ class HttpApisIT {
     }
 
     @Test
-    void aRenewalWithTheKnownVersionSucceedsAndOneAfterASealConflicts() {
-        put(LEASE, HELD.document(NOW).edit(root -> root.put("keeps", "this")));
+    void renewalSucceedsAtCurrentVersionAndConflictsAfterAnOverwrite() {
+        put(LEASE_PATH, CURRENT_LEASE.toDocument(NOW).edit(root -> root.put("keeps", "this")));
         try (var leases = new HttpLeaseApi(endpoint(), InstantSource.fixed(NOW.plusSeconds(9)))) {
-            LeaseApi.Held known = leases.find(GROUP).orElseThrow();
-            assertThat(known.lease()).isEqualTo(HELD);
-            LeaseApi.Held renewed = leases.renew(known, HELD).orElseThrow();
-            assertThat(objects.get(LEASE).text("spec", "renewTime"))
+            LeaseApi.VersionedLease current = leases.find(GROUP).orElseThrow();
+            assertThat(current.lease()).isEqualTo(CURRENT_LEASE);
+            LeaseApi.VersionedLease renewed = leases.renew(current, CURRENT_LEASE).orElseThrow();
+            assertThat(objects.get(LEASE_PATH).text("spec", "renewTime"))
                     .isEqualTo("2026-01-01T00:00:09.000000Z");
-            assertThat(objects.get(LEASE).text("keeps")).isEqualTo("this");
-            put(LEASE, objects.get(LEASE));
-            assertThat(leases.renew(renewed, HELD)).isEmpty();
+            assertThat(objects.get(LEASE_PATH).text("keeps")).isEqualTo("this");
+            put(LEASE_PATH, objects.get(LEASE_PATH));
+            assertThat(leases.renew(renewed, CURRENT_LEASE)).isEmpty();
         }
     }
 
     @Test
-    void thereIsNoLeaseUntilThereIsOne() {
+    void findReturnsEmptyForMissingLease() {
         try (var leases = new HttpLeaseApi(endpoint(), InstantSource.fixed(NOW))) {
             assertThat(leases.find(GROUP)).isEmpty();
         }
     }
 
     @Test
-    void readsItsOrdersAndReplacesTheStatusAlone() {
-        String path = GROUPS + "/namespaces/shop/volumegroups/orders-data";
+    void listsVolumeGroupsAndReplacesOnlyTheStatus() {
+        String path = API_PREFIX + "/namespaces/shop/volumegroups/orders-data";
         put(
                 path,
                 Document.parse(
@@ -98,9 +98,9 @@ class HttpApisIT {
                           "term": 1, "intervalSeconds": 1, "leaseSeconds": 4, "renewed": 0},
                          "status": {"message": "old"}}
                         """));
-        try (var member = new HttpAgentApi(endpoint())) {
-            VolumeGroup order = member.groups().getFirst();
-            assertThat(order.spec().epoch()).isEqualTo(new Epoch(3));
+        try (var member = new HttpMemberVolumeApi(endpoint())) {
+            VolumeGroup volumeGroup = member.listGroups().getFirst();
+            assertThat(volumeGroup.spec().epoch()).isEqualTo(new Epoch(3));
             var status =
                     new VolumeGroup.Status(
                             new Epoch(3),
@@ -113,11 +113,11 @@ class HttpApisIT {
                             "",
                             new Epoch(3),
                             Optional.empty());
-            member.writeStatus(order, status);
+            member.writeStatus(volumeGroup, status);
             assertThat(VolumeGroup.read(objects.get(path)).status()).isEqualTo(status);
-            assertThat(VolumeGroup.read(objects.get(path)).spec()).isEqualTo(order.spec());
+            assertThat(VolumeGroup.read(objects.get(path)).spec()).isEqualTo(volumeGroup.spec());
         }
-        assertThat(source).isEqualTo("/127.0.0.7");
+        assertThat(clientAddress).isEqualTo("/127.0.0.7");
     }
 
     @Test
@@ -129,7 +129,7 @@ class HttpApisIT {
                         "2Gi",
                         List.of("ReadWriteOnce"),
                         Map.of("app", "orders"));
-        try (var member = new HttpAgentApi(endpoint())) {
+        try (var member = new HttpMemberVolumeApi(endpoint())) {
             member.ensureClaim(GROUP.namespace(), storage);
             member.ensureClaim(GROUP.namespace(), storage);
         }
@@ -138,14 +138,14 @@ class HttpApisIT {
         assertThat(claim.text("spec", "storageClassName")).isEqualTo("gp3");
         assertThat(claim.text("spec", "resources", "requests", "storage")).isEqualTo("2Gi");
         assertThat(claim.labels()).containsEntry("app", "orders");
-        assertThat(version).isEqualTo(1);
+        assertThat(resourceVersion).isEqualTo(1);
     }
 
     @Test
-    void aServerThatIsGoneIsSaidSo() {
+    void reportsUnreachableServer() {
         server.stop(0);
-        try (var member = new HttpAgentApi(endpoint())) {
-            assertThatThrownBy(member::groups)
+        try (var member = new HttpMemberVolumeApi(endpoint())) {
+            assertThatThrownBy(member::listGroups)
                     .isInstanceOf(ReplicationException.class)
                     .hasMessageContaining("/volumegroups got no response");
         }
@@ -161,19 +161,19 @@ class HttpApisIT {
     }
 
     private void put(String path, Document object) {
-        version++;
+        resourceVersion++;
         objects.put(
                 path,
                 object.edit(root ->
                         root.withObject("/metadata")
-                                .put("resourceVersion", Long.toString(version))));
+                                .put("resourceVersion", Long.toString(resourceVersion))));
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        source = exchange.getRemoteAddress().getAddress().toString();
+    private void handle(HttpExchange exchange) throws IOException {
+        clientAddress = exchange.getRemoteAddress().getAddress().toString();
         String path = exchange.getRequestURI().getPath().replaceFirst("/status$", "");
         byte[] body = exchange.getRequestBody().readAllBytes();
-        Document known = objects.get(path);
+        Document current = objects.get(path);
         if (!"Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
             send(exchange, 401, Document.empty());
             return;
@@ -186,8 +186,8 @@ class HttpApisIT {
             }
             case "PUT" -> {
                 Document changed = Document.parse(body);
-                if (known == null
-                        || !known.text("metadata", "resourceVersion")
+                if (current == null
+                        || !current.text("metadata", "resourceVersion")
                                 .equals(changed.text("metadata", "resourceVersion"))) {
                     send(exchange, 409, Document.empty());
                 } else {
@@ -196,7 +196,7 @@ class HttpApisIT {
                 }
             }
             default -> {
-                if (path.equals(GROUPS + "/volumegroups")) {
+                if (path.equals(API_PREFIX + "/volumegroups")) {
                     send(
                             exchange,
                             200,
@@ -208,8 +208,8 @@ class HttpApisIT {
                 } else {
                     send(
                             exchange,
-                            known == null ? 404 : 200,
-                            known == null ? Document.empty() : known);
+                            current == null ? 404 : 200,
+                            current == null ? Document.empty() : current);
                 }
             }
         }

@@ -1,0 +1,123 @@
+package dev.portolan.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.access.DefaultRoles;
+import dev.portolan.api.kube.verb.UidGenerator;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates the namespaces and default RBAC objects that a cluster starts with.
+ * 
+ * <p>All control nodes may run this concurrently. Every method throws {@link StoreException} if the store is not accepting writes.
+ */
+public final class SystemObjectInitializer {
+    /**
+ * Setting this annotation to {@code false} protects manual changes to a default role from being overwritten.
+ */
+    private static final String AUTO_UPDATE_ANNOTATION = "rbac.authorization.kubernetes.io/autoupdate";
+
+    private final ResourceStore store;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+
+    public SystemObjectInitializer(ResourceStore store, InstantSource clock, RandomGenerator random) {
+        this.store = store;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /** Creates the namespaces that are missing. */
+    public void ensureNamespaces(List<String> names) {
+        for (String name : names) {
+            ObjectNode namespace = newObject("v1", "Namespace", name);
+            namespace
+                    .withObject("/metadata")
+                    .putObject("labels")
+                    .put("kubernetes.io/metadata.name", name);
+            namespace.putObject("status").put("phase", "Active");
+            var _ = createIfAbsent(ResourceKey.of(ResourceType.NAMESPACES, name), namespace);
+        }
+    }
+
+    /**
+ * Creates the default roles, and updates existing ones whose rules differ from this release's.
+ */
+    public void ensureRoles(KindRegistry kinds) {
+        for (Map.Entry<ResourceKey, ObjectNode> entry : DefaultRoles.of(kinds).entrySet()) {
+            ResourceKey key = entry.getKey();
+            ObjectNode object =
+                    newObject(
+                            entry.getValue().path("apiVersion").asText(),
+                            entry.getValue().path("kind").asText(),
+                            key.name());
+            object.withObject("/metadata").putObject("annotations").put(AUTO_UPDATE_ANNOTATION, "true");
+            object.setAll(entry.getValue());
+            if (!createIfAbsent(key, object)) {
+                store.get(key, ReadConsistency.LINEARIZABLE)
+                        .flatMap(existing -> updateIfOutdated(existing, entry.getValue()))
+                        .ifPresent(store::write);
+            }
+        }
+    }
+
+    private static Optional<Write> updateIfOutdated(StoredObject existing, ObjectNode desired) {
+        boolean upToDate =
+                desired.properties().stream()
+                        .allMatch(
+                                field -> existing.content().at(field.getKey()).equals(field.getValue()));
+        return upToDate || "false".equals(existing.content().annotations().get(AUTO_UPDATE_ANNOTATION))
+                ? Optional.empty()
+                : Optional.of(
+                        Write.update(
+                                existing.key(),
+                                existing.content().edit(content -> content.setAll(desired)),
+                                existing.revision()));
+    }
+
+    private ObjectNode newObject(String apiVersion, String kind, String name) {
+        ObjectNode object = Json.mapper().createObjectNode();
+        object.put("apiVersion", apiVersion).put("kind", kind);
+        object.putObject("metadata")
+                .put("name", name)
+                .put("uid", UidGenerator.next(random))
+                .put(
+                        "creationTimestamp",
+                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString())
+                .put("generation", 1);
+        return object;
+    }
+
+    /**
+ * Returns true if the object was created, or false if it already existed.
+ */
+    private boolean createIfAbsent(ResourceKey key, ObjectNode object) {
+        return switch (store.write(Write.create(key, Document.wrap(object)))) {
+            case WriteOutcome.Written ignored -> true;
+            case WriteOutcome.AlreadyExists ignored -> false;
+            case WriteOutcome.NotFound other -> throw unexpected(other);
+            case WriteOutcome.Conflict other -> throw unexpected(other);
+        };
+    }
+
+    private static IllegalStateException unexpected(WriteOutcome outcome) {
+        return new IllegalStateException("unexpected outcome of a create: " + outcome);
+    }
+}

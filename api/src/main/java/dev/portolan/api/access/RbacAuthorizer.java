@@ -1,0 +1,120 @@
+package dev.portolan.api.access;
+
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.access.RuleResolver;
+import dev.portolan.model.access.RuleResolver.Grant;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The RBAC authorizer. Decides requests by the roles and bindings in this node's local copy of the store, including those that a policy also propagates to member clusters. Thread-safe.
+ */
+public final class RbacAuthorizer {
+    private static final Logger LOG = LoggerFactory.getLogger(RbacAuthorizer.class);
+
+    private final RuleResolver ruleResolver;
+
+    private RbacAuthorizer(RuleResolver ruleResolver) {
+        this.ruleResolver = ruleResolver;
+    }
+
+    public static RbacAuthorizer backedBy(ResourceStore store) {
+        return new RbacAuthorizer(
+                new RuleResolver(
+                        (type, namespace) ->
+                                store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
+                                        .map(StoredObject::content)
+                                        .toList(),
+                        key -> store.get(key, ReadConsistency.LOCAL).map(StoredObject::content),
+                        RbacAuthorizer::logUnreadable));
+    }
+
+    /**
+ * Checks that the caller has a permission.
+ * @throws ApiException 403 with the same message as kube-apiserver
+ */
+    public void require(UserIdentity caller, AccessRequest accessRequest) {
+        if (!allows(caller, accessRequest)) {
+            throw forbidden(caller, accessRequest);
+        }
+    }
+
+    /**
+ * Checks a permission that a write needs in addition to its own verb.
+ * @param reason the reason that the write needs the permission, for the error message
+ * @throws ApiException 403 if the permission is missing
+ */
+    void require(UserIdentity caller, AccessRequest.Resource attempt, ResourceKey objectKey, String reason) {
+        if (!allows(caller, attempt)) {
+            throw ApiErrors.forbidden(
+                    objectKey, reason + ", but User \"" + caller.user() + "\" cannot " + attempt);
+        }
+    }
+
+    boolean allows(UserIdentity caller, AccessRequest accessRequest) {
+        return findGrant(caller, accessRequest).isPresent();
+    }
+
+    /**
+ * Returns the first grant that allows the request.
+ */
+    public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
+        return grants(caller, accessRequest.namespace())
+                .filter(grant -> grant.rule().allows(accessRequest))
+                .findFirst();
+    }
+
+    /** Returns the caller's rules in a namespace, or at the cluster scope. */
+    public Stream<Grant> grants(UserIdentity caller, Namespace namespace) {
+        return ruleResolver.grants(caller, namespace);
+    }
+
+    RuleResolver ruleResolver() {
+        return ruleResolver;
+    }
+
+    private static void logUnreadable(Document binding, DocumentException problem) {
+        LOG.warn(
+                "event=binding_unreadable name={} reason=\"{}\"",
+                binding.name(),
+                problem.getMessage());
+    }
+
+    private static ApiException forbidden(UserIdentity caller, AccessRequest accessRequest) {
+        String denial = "User \"" + caller.user() + "\" cannot " + accessRequest;
+        return new ApiException(
+                switch (accessRequest) {
+                    case AccessRequest.NonResource path -> new FailureStatus(403, "Forbidden", "forbidden: " + denial);
+                    case AccessRequest.Resource object -> {
+                        String plural = object.resource().split("/", 2)[0];
+                        ResourceType type = new ResourceType(object.group(), plural);
+                        yield new FailureStatus(
+                                        403,
+                                        "Forbidden",
+                                        type
+                                                + (object.name().isEmpty()
+                                                        ? ""
+                                                        : " \"" + object.name() + "\"")
+                                                + " is forbidden: "
+                                                + denial)
+                                .withSubject(new FailureStatus.Subject(object.group(), plural, object.name()));
+                    }
+                });
+    }
+}

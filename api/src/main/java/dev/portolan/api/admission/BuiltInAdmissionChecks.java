@@ -1,0 +1,26 @@
+package dev.portolan.api.admission;
+
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
+
+import java.util.List;
+
+/**
+ * The admission checks that the control cluster runs on every create and update.
+ */
+public final class BuiltInAdmissionChecks {
+    private BuiltInAdmissionChecks() {}
+
+    /**
+ * Returns the checks in execution order, for a server that serves {@code kinds}.
+ */
+    public static List<AdmissionCheck> inOrder(KindRegistry kinds) {
+        return List.of(
+                new ModelDecodingCheck(),
+                new ObjectCountLimit(),
+                new QuotaGrowthCheck(),
+                new VolumeLeaseConflictCheck(),
+                new PolicyTargetWarnings((apiVersion, kind) ->
+                        kinds.byKind(apiVersion, kind).map(ServedKind::type)));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.portolan.api.admission;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.policy.LatencyRule;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.ResourceSelector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An admission check that warns if a placement policy selects no object or names a cluster that has not joined. Never denies a write.
+ */
+final class PolicyTargetWarnings implements AdmissionCheck {
+    private final BiFunction<String, String, Optional<ResourceType>> typeResolver;
+
+    /**
+ * @param typeResolver maps an apiVersion and a kind to the resource type, if it is served
+ */
+    PolicyTargetWarnings(BiFunction<String, String, Optional<ResourceType>> typeResolver) {
+        this.typeResolver = typeResolver;
+    }
+
+    @Override
+    public Review review(Input input) {
+        if (!input.hasType(ResourceType.PLACEMENT_POLICIES)
+                && !input.hasType(ResourceType.CLUSTER_PLACEMENT_POLICIES)) {
+            return Review.ALLOWED;
+        }
+        PlacementPolicy policy;
+        try {
+            policy = PlacementPolicy.read(input.object());
+        } catch (DocumentException e) {
+            // ModelDecodingCheck denies the write and reports the problem.
+            return Review.ALLOWED;
+        }
+        List<String> warnings = new ArrayList<>();
+        if (policy.spec().resourceSelectors().stream()
+                .noneMatch(selector -> matchesAnyObject(policy, selector, input))) {
+            warnings.add(
+                    policy.display()
+                            + " selects nothing yet: no object matches spec.resourceSelectors "
+                            + policy.spec().resourceSelectors().stream()
+                                    .map(PolicyTargetWarnings::describe)
+                                    .collect(Collectors.joining(", ")));
+        }
+        unknownClusters(policy, input)
+                .forEach(cluster ->
+                        warnings.add(
+                                policy.display()
+                                        + " names cluster \""
+                                        + cluster
+                                        + "\", which has not joined the federation"));
+        return Review.allowedWithWarnings(warnings);
+    }
+
+    private boolean matchesAnyObject(
+            PlacementPolicy policy, ResourceSelector selector, Input input) {
+        return typeResolver.apply(selector.apiVersion(), selector.kind())
+                .map(type ->
+                        input.objectLister().list(type, policy.namespace()).stream()
+                                .anyMatch(selector::matches))
+                .orElse(false);
+    }
+
+    private static Set<ClusterName> unknownClusters(PlacementPolicy policy, Input input) {
+        PlacementPolicy.Spec spec = policy.spec();
+        Stream<ClusterName> referenced =
+                Stream.of(
+                                clusterNames(spec.clusterAffinity()),
+                                spec.replicas().weights().stream()
+                                        .map(ReplicaRule.Weight::clusters)
+                                        .flatMap(PolicyTargetWarnings::clusterNames),
+                                spec.latency().clients().stream()
+                                        .map(LatencyRule.Client::cluster)
+                                        .flatMap(Optional::stream))
+                        .flatMap(names -> names);
+        Set<ClusterName> unknown = referenced.collect(Collectors.toCollection(TreeSet::new));
+        if (!unknown.isEmpty()) {
+            input.objectLister().list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
+                    .map(Document::name)
+                    .forEach(member -> unknown.removeIf(name -> name.value().equals(member)));
+        }
+        return unknown;
+    }
+
+    private static Stream<ClusterName> clusterNames(ClusterAffinity affinity) {
+        return Stream.concat(affinity.clusterNames().stream(), affinity.exclude().stream());
+    }
+
+    private static String describe(ResourceSelector selector) {
+        return selector.apiVersion()
+                + " "
+                + selector.kind()
+                + selector.name().map(name -> " " + name).orElse("");
+    }
+}

@@ -1,0 +1,57 @@
+package dev.portolan.api.admission;
+
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An admission check that denies a ProtectedApplication that would share a Lease with another. Lease names are joined with hyphens, so {@code shop/eu-db} could otherwise fence the volumes of {@code shop-eu/db}.
+ */
+final class VolumeLeaseConflictCheck implements AdmissionCheck {
+    @Override
+    public Review review(Input input) {
+        if (!input.hasType(ResourceType.PROTECTED_APPLICATIONS)) {
+            return Review.ALLOWED;
+        }
+        Set<ResourceKey> newLeases =
+                leaseKeys(input.object()).collect(Collectors.toCollection(HashSet::new));
+        input.oldObject().stream().flatMap(VolumeLeaseConflictCheck::leaseKeys).forEach(newLeases::remove);
+        return input.objectLister().list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE).stream()
+                .filter(other ->
+                        !other.name().equals(input.object().name())
+                                || !other.namespace().equals(input.object().namespace()))
+                .flatMap(VolumeLeaseConflictCheck::leaseKeys)
+                .filter(newLeases::contains)
+                .findFirst()
+                .map(lease ->
+                        Review.denied(
+                                StatusCause.invalid(
+                                        "metadata.name",
+                                        "another application uses the Lease "
+                                                + lease.name()
+                                                + "; rename this application or its group")))
+                .orElse(Review.ALLOWED);
+    }
+
+    private static Stream<ResourceKey> leaseKeys(Document object) {
+        try {
+            ProtectedApplication application = ProtectedApplication.read(object);
+            return application.spec().groups().stream()
+                    .map(application::groupName)
+                    .map(VolumeGroup::leaseKey);
+        } catch (DocumentException e) {
+            // An unreadable application holds no Lease. ModelDecodingCheck reports the problem.
+            return Stream.of();
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.portolan.api.flow;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The flow control state of one user on this node: open requests, watches, buffers and CPU budget. Thread-safe.
+ */
+final class UserFlowAccount {
+    private static final Logger LOG = LoggerFactory.getLogger(UserFlowAccount.class);
+    private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /**
+ * The polling interval of waiting threads. Capacity that other users release does not notify this account.
+ */
+    private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
+
+    private static final int SEATS = 4;
+    private static final long MAX_REQUESTS = 2048;
+    private static final long MAX_BODY_BYTES = 16 << 20;
+    private static final long MAX_OUTPUT_BYTES = 16 << 20;
+    private static final int ADMINISTRATOR_FACTOR = 8;
+    private static final long MAX_ADMINISTRATOR_WATCHES = 16_384;
+
+    /**
+ * The combined usage of all accounts that share a pool.
+ */
+    record Totals(
+            AtomicLong requests, AtomicLong watches, AtomicLong bodyBytes, AtomicLong outputBytes) {
+        Totals() {
+            this(new AtomicLong(), new AtomicLong(), new AtomicLong(), new AtomicLong());
+        }
+    }
+
+    final boolean isAdministrator;
+
+    /**
+ * Open requests, excluding watches. The upper half of the limit is for requests whose rejection is pending.
+ */
+    final UserShare requests;
+
+    final UserShare watches;
+    final UserShare bodyBytes;
+
+    /**
+ * Output that the client has not read. Streams pause at half the limit, which leaves capacity for ordinary requests.
+ */
+    final UserShare outputBytes;
+
+    /**
+ * Limits the number of requests that execute concurrently.
+ */
+    final Semaphore seats = new Semaphore(SEATS, true);
+
+    /** Streams encode one at a time, so that one user occupies one carrier thread at most. */
+    final Semaphore encoderSlot = new Semaphore(1, true);
+
+    /** Held by the one request that works on a large object. */
+    final ReentrantLock largeObjectLock = new ReentrantLock(true);
+
+    private final String name;
+
+    // guarded by this
+    private final CpuBudget cpuBudget;
+private final CpuBudget peakCpu;
+    private long nextLogAtNanos = System.nanoTime();
+
+    UserFlowAccount(String name, boolean isAdministrator, UserLimits limits, Totals totals) {
+        this.name = name;
+        this.isAdministrator = isAdministrator;
+        long factor = isAdministrator ? ADMINISTRATOR_FACTOR : 1;
+        requests = new UserShare(MAX_REQUESTS * factor, totals.requests());
+        watches =
+                new UserShare(
+                        isAdministrator ? MAX_ADMINISTRATOR_WATCHES : limits.maxWatches(),
+                        totals.watches());
+        bodyBytes = new UserShare(MAX_BODY_BYTES * factor, totals.bodyBytes());
+        outputBytes = new UserShare(MAX_OUTPUT_BYTES * factor, totals.outputBytes());
+        cpuBudget = new CpuBudget(limits, System.nanoTime());
+peakCpu = new CpuBudget(limits.peak(), System.nanoTime());
+    }
+
+    void charge(long cpuNanos) {
+        if (!isAdministrator) {
+            synchronized (this) {
+                long now = System.nanoTime();
+cpuBudget.charge(cpuNanos, now);
+peakCpu.charge(cpuNanos, now);
+            }
+        }
+    }
+
+    /**
+ * Returns the time until CPU budget is available.
+ * @throws ThrottledException if that is after the deadline
+ */
+    synchronized long cpuDelayNanos(long deadlineNanos) {
+        long now = System.nanoTime();
+        long delayNanos = cpuBudget.delayNanos(now);
+        if (delayNanos > 0 && delayNanos > deadlineNanos - now) {
+            throw throttled("has used up its share of CPU time");
+        }
+// The peak rate only delays: a user with budget left is not refused for it.
+return Math.max(delayNanos, Math.min(peakCpu.delayNanos(now), deadlineNanos - now));
+    }
+
+    /**
+ * Waits until the user has CPU budget and output buffer capacity.
+ * @throws ThrottledException if the deadline cannot be met
+ */
+    synchronized void awaitCapacity(boolean isStream, long deadlineNanos) throws InterruptedException {
+        while (true) {
+            long delayNanos = cpuDelayNanos(deadlineNanos);
+            if (delayNanos == 0) {
+                if (outputBytes.fits(0) && !(isStream && outputBytes.isOverHalf())) {
+                    return;
+                }
+                delayNanos = Math.min(RECHECK_NANOS, deadlineNanos - System.nanoTime());
+                if (delayNanos <= 0) {
+                    throw throttled("has too many unread responses");
+                }
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, delayNanos);
+        }
+    }
+
+    synchronized void releaseOutput(long bytes) {
+        outputBytes.add(-bytes);
+        notifyAll();
+    }
+
+    synchronized ThrottledException throttled(String reason) {
+        long now = System.nanoTime();
+        if (now - nextLogAtNanos >= 0) {
+            nextLogAtNanos = now + LOG_INTERVAL_NANOS;
+            LOG.warn("event=user_throttled user=\"{}\" reason=\"{}\"", name, reason);
+        }
+        return new ThrottledException(
+                "user \"" + name + "\" " + reason,
+                1 + (int) TimeUnit.NANOSECONDS.toSeconds(cpuBudget.delayNanos(now)));
+    }
+
+    /**
+ * Returns true if the account holds nothing and has a full CPU budget, so it can be discarded.
+ */
+    synchronized boolean isIdle() {
+        return requests.isUnused()
+                && watches.isUnused()
+                && outputBytes.isUnused()
+                && cpuBudget.isFull(System.nanoTime());
+    }
+}

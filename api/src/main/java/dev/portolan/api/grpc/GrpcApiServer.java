@@ -1,0 +1,116 @@
+package dev.portolan.api.grpc;
+
+import dev.portolan.api.ApiStartupException;
+import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.HttpsListener;
+import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
+import dev.portolan.model.control.BackupSource;
+import dev.portolan.model.control.ControlCluster;
+import dev.portolan.model.resource.ResourceStore;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.health.HealthService;
+import io.vertx.grpc.reflection.ReflectionService;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerOptions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The gRPC server for the placement, replica, node and backup services, over HTTP/2 with TLS. Health checks are public; reflection requires authentication.
+ */
+public final class GrpcApiServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcApiServer.class);
+
+    private final HttpsListener listener;
+
+    private GrpcApiServer(HttpsListener listener) {
+        this.listener = listener;
+    }
+
+    /**
+ * Starts a server and blocks until it is listening. Do not call this on an event loop.
+ * @param store the source of RBAC objects and of the state that {@code ReplicaService} streams
+ * @param isReady supplies the health status; must not block
+ * @throws ApiStartupException if the port cannot be opened
+ */
+    public static GrpcApiServer start(
+            Vertx vertx,
+            ServingEndpoint endpoint,
+            ResourceStore store,
+            PlacementOperations placements,
+            ControlCluster cluster,
+            BackupSource backupSource,
+            BooleanSupplier isReady) {
+        ExecutorService handlerThreads =
+                Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
+        GrpcServer grpc =
+                GrpcServer.server(
+                        vertx, new GrpcServerOptions().setScheduleDeadlineAutomatically(true));
+        GrpcAuthHandler authHandler =
+                new GrpcAuthHandler(
+                        endpoint.security(),
+                        RbacAuthorizer.backedBy(store),
+                        new GrpcFlowControl(vertx, endpoint.flowControl()),
+                        grpc);
+        GrpcCallExecutor callExecutor = new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), handlerThreads);
+        grpc.addService(new PlacementRpcHandler(vertx, placements, callExecutor));
+        grpc.addService(new NodeRpcHandler(cluster, callExecutor));
+        grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor));
+        ExecutorService backupThreads =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofPlatform().daemon().name("grpc-backup-", 0).factory());
+        grpc.addService(
+                new BackupRpcHandler(
+                        vertx,
+                        backupSource,
+                        authHandler::caller,
+                        new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), backupThreads)));
+        grpc.addService(
+                HealthService.create(vertx)
+                        .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))
+                        .register(
+                                PlacementServiceGrpcService.SERVICE_NAME,
+                                () -> Future.succeededFuture(isReady.getAsBoolean()))
+                        .register(
+                                NodeServiceGrpcService.SERVICE_NAME,
+                                () -> Future.succeededFuture(true)));
+        grpc.addService(ReflectionService.v1());
+        HttpsListener listener =
+                HttpsListener.open(
+                        vertx,
+                        endpoint,
+                        UnaryOperator.identity(),
+                        authHandler,
+                        () -> {
+                            handlerThreads.shutdownNow();
+                            backupThreads.shutdownNow();
+                        });
+        LOG.info("event=grpc_started url={}", listener.url());
+        return new GrpcApiServer(listener);
+    }
+
+    /**
+ * Returns the bound port.
+ */
+    public int port() {
+        return listener.port();
+    }
+
+    /**
+ * Ends the calls in flight and blocks until the port is released.
+ */
+    @Override
+    public void close() {
+        listener.close();
+    }
+}

@@ -1,0 +1,155 @@
+package dev.portolan.api.grpc;
+
+import dev.portolan.api.plugin.v1.Candidate;
+import dev.portolan.api.plugin.v1.JudgeRequest;
+import dev.portolan.api.plugin.v1.JudgeResponse;
+import dev.portolan.api.plugin.v1.PlacementPluginGrpcClient;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.placement.PluginResponse;
+import dev.portolan.model.resource.Document;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientResponse;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The gRPC client for external placement plugins. Keeps one connection per plugin. A timeout or error is logged and returned as a response without cluster results.
+ */
+public final class GrpcPluginClient implements PlacementPluginClient, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcPluginClient.class);
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+    /**
+ * Bounds a response, because it is stored in the Placement. The gRPC client also limits a message to 256 KiB.
+ */
+    private static final int MAX_CLUSTER_RESULTS = 2_000;
+
+    private final Vertx vertx = Vertx.vertx();
+    private final Map<PlacementPlugin.Spec, GrpcClient> clients = new ConcurrentHashMap<>();
+
+    @Override
+    public PluginResponse call(
+            PlacementPlugin plugin, Document manifest, List<MemberCluster> clusters, Instant now) {
+        try {
+            JudgeResponse response =
+                    call(plugin, buildRequest(manifest, clusters))
+                            .get(plugin.spec().timeout().toMillis(), TimeUnit.MILLISECONDS);
+            if (response.getClustersCount() > MAX_CLUSTER_RESULTS) {
+                return failedResponse(
+                        plugin,
+                        now,
+                        "the response has %d entries; at most %d are allowed"
+                                .formatted(response.getClustersCount(), MAX_CLUSTER_RESULTS));
+            }
+            return new PluginResponse(
+                    plugin.name(),
+                    now,
+                    response.getClustersList().stream()
+                            .map(judgement ->
+                                    new PluginResponse.ClusterResult(
+                                            new ClusterName(judgement.getCluster()),
+                                            judgement.getScore(),
+                                            judgement.getRefusal()))
+                            .toList(),
+                    "");
+        } catch (TimeoutException e) {
+            return failedResponse(plugin, now, "no response within " + plugin.spec().timeout());
+        } catch (ExecutionException e) {
+            return failedResponse(plugin, now, String.valueOf(e.getCause()));
+        } catch (IllegalArgumentException e) {
+            return failedResponse(plugin, now, "invalid response: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return failedResponse(plugin, now, "interrupted");
+        }
+    }
+
+    private java.util.concurrent.CompletableFuture<JudgeResponse> call(
+            PlacementPlugin plugin, JudgeRequest request) {
+        String address = plugin.spec().address();
+        int colon = address.lastIndexOf(':');
+        SocketAddress server =
+                SocketAddress.inetSocketAddress(
+                        Integer.parseInt(address.substring(colon + 1)),
+                        address.substring(0, colon));
+        return clients.computeIfAbsent(plugin.spec(), this::newClient)
+                .request(server, PlacementPluginGrpcClient.Judge)
+                .compose(call -> {
+                    // Cancel calls that the plugin never answers, or they would stay open.
+                    long timer =
+                            vertx.setTimer(
+                                    2 * plugin.spec().timeout().toMillis(), _ -> call.cancel());
+                    return call.send(request)
+                            .compose(GrpcClientResponse::last)
+                            .onComplete(_ -> vertx.cancelTimer(timer));
+                })
+                .toCompletionStage()
+                .toCompletableFuture();
+    }
+
+    private GrpcClient newClient(PlacementPlugin.Spec spec) {
+        HttpClientOptions options =
+                new HttpClientOptions()
+                        .setProtocolVersion(HttpVersion.HTTP_2)
+                        .setConnectTimeout((int) spec.timeout().toMillis());
+        spec.caCertificate()
+                .ifPresentOrElse(
+                        pem ->
+                                options.setSsl(true)
+                                        .setUseAlpn(true)
+                                        .setTrustOptions(
+                                                new PemTrustOptions()
+                                                        .addCertValue(Buffer.buffer(pem))),
+                        () -> options.setHttp2ClearTextUpgrade(false));
+        return GrpcClient.client(vertx, options);
+    }
+
+    private static JudgeRequest buildRequest(Document manifest, List<MemberCluster> clusters) {
+        JudgeRequest.Builder request = JudgeRequest.newBuilder().setManifest(manifest.toJson());
+        for (MemberCluster cluster : clusters) {
+            request.addClusters(
+                    Candidate.newBuilder()
+                            .setName(cluster.name().value())
+                            .putAllLabels(cluster.labels())
+                            .setProvider(cluster.spec().provider())
+                            .setRegion(cluster.spec().region()));
+        }
+        return request.build();
+    }
+
+    private static PluginResponse failedResponse(PlacementPlugin plugin, Instant now, String reason) {
+        LOG.warn("event=plugin_silent plugin={} reason=\"{}\"", plugin.name(), reason);
+        return PluginResponse.failed(plugin.name(), now, reason);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        try {
+            vertx.close()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("event=plugins_linger", e);
+        }
+    }
+}

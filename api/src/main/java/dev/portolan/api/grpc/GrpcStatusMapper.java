@@ -1,0 +1,104 @@
+package dev.portolan.api.grpc;
+
+import com.google.protobuf.Any;
+import com.google.rpc.Status;
+
+import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.StoreException;
+
+import io.vertx.core.MultiMap;
+import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.server.GrpcServerResponse;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Base64;
+
+/**
+ * Maps exceptions to gRPC status codes, messages and trailers.
+ */
+final class GrpcStatusMapper {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcStatusMapper.class);
+
+    /**
+ * The standard trailer for error details. Its value is a serialized {@code google.rpc.Status}.
+ */
+    private static final String DETAILS_TRAILER = "grpc-status-details-bin";
+
+    /** Clients accept 8 KiB of trailers, and the message is percent-encoded. */
+    private static final int MAX_MESSAGE_LENGTH = 2048;
+
+    private GrpcStatusMapper() {}
+
+    /**
+ * Ends a call with the status for a failure. Must be called on the call's Vert.x context.
+ */
+    static void endWithError(GrpcServerResponse<?, ?> response, Throwable failure) {
+        GrpcStatus status = statusOf(failure);
+        if (failure instanceof UnplacedReplicasException unplaced) {
+            response.trailers().set(DETAILS_TRAILER, encodeDetails(status, unplaced));
+        }
+        if (failure instanceof ThrottledException throttled) {
+            addPushback(response.trailers(), throttled);
+        }
+        if (status == GrpcStatus.INTERNAL) {
+            LOG.error("event=grpc_call_failed", failure);
+            response.statusMessage("internal server error; see the server log");
+        } else {
+            response.statusMessage(
+                    FailureStatus.abbreviate(String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH));
+        }
+        response.status(status).end();
+    }
+
+    /** Adds gRPC's counterpart of {@code Retry-After} (gRFC A6). */
+    static void addPushback(MultiMap trailers, ThrottledException reason) {
+        trailers.set("grpc-retry-pushback-ms", Long.toString(1000L * reason.retryAfterSeconds()));
+    }
+
+    private static String encodeDetails(GrpcStatus status, UnplacedReplicasException unplaced) {
+        return Base64.getEncoder()
+                .withoutPadding()
+                .encodeToString(
+                        Status.newBuilder()
+                                .setCode(status.code)
+                                .setMessage(String.valueOf(unplaced.getMessage()))
+                                .addDetails(
+                                        Any.pack(
+                                                PlacementProtos.toDecision(
+                                                        unplaced.plan(), unplaced.plan().verdicts())))
+                                .build()
+                                .toByteArray());
+    }
+
+    static GrpcStatus statusOf(Throwable failure) {
+        return switch (failure) {
+            case RpcException rpc ->
+                    switch (rpc.reason()) {
+                        case INVALID -> GrpcStatus.INVALID_ARGUMENT;
+                        case NOT_FOUND -> GrpcStatus.NOT_FOUND;
+                        case EXISTS -> GrpcStatus.ALREADY_EXISTS;
+                        case NOT_SELECTED, UNSAFE -> GrpcStatus.FAILED_PRECONDITION;
+                        case FORBIDDEN -> GrpcStatus.PERMISSION_DENIED;
+                        case CONFLICT -> GrpcStatus.ABORTED;
+                        case UNDECIDED -> GrpcStatus.DEADLINE_EXCEEDED;
+                        case OVERLOADED -> GrpcStatus.RESOURCE_EXHAUSTED;
+                    };
+            case StoreException store ->
+                    switch (store.reason()) {
+                        case EXPIRED -> GrpcStatus.OUT_OF_RANGE;
+                        case QUOTA_EXCEEDED -> GrpcStatus.RESOURCE_EXHAUSTED;
+                        case TOO_LARGE -> GrpcStatus.INVALID_ARGUMENT;
+                        case AMBIGUOUS -> GrpcStatus.UNKNOWN;
+                        case UNAVAILABLE, CLOSED -> GrpcStatus.UNAVAILABLE;
+                    };
+            case ThrottledException throttled -> GrpcStatus.RESOURCE_EXHAUSTED;
+            case UnplacedReplicasException unplaced -> GrpcStatus.RESOURCE_EXHAUSTED;
+            case DocumentException document -> GrpcStatus.INVALID_ARGUMENT;
+            default -> GrpcStatus.INTERNAL;
+        };
+    }
+}

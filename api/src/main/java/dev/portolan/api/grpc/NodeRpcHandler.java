@@ -1,0 +1,123 @@
+package dev.portolan.api.grpc;
+
+import com.google.protobuf.Descriptors;
+
+import dev.portolan.api.grpc.v1.AddNodeRequest;
+import dev.portolan.api.grpc.v1.AddNodeResponse;
+import dev.portolan.api.grpc.v1.ListNodesResponse;
+import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
+import dev.portolan.api.grpc.v1.RemoveNodeRequest;
+import dev.portolan.api.grpc.v1.RemoveNodeResponse;
+import dev.portolan.api.grpc.v1.TransferLeadershipRequest;
+import dev.portolan.api.grpc.v1.TransferLeadershipResponse;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.control.ControlCluster;
+import dev.portolan.model.control.ControlCluster.Done;
+import dev.portolan.model.control.ControlCluster.Outcome;
+import dev.portolan.model.control.ControlCluster.Refused;
+import dev.portolan.model.control.NodeName;
+
+import io.vertx.grpc.common.ServiceName;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.Service;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The gRPC {@code NodeService}, which lists control nodes, changes membership and transfers leadership. Every call requires {@code system:masters}, because a membership change can take down the control cluster.
+ */
+final class NodeRpcHandler implements Service {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRpcHandler.class);
+
+    private final ControlCluster cluster;
+    private final GrpcCallExecutor callExecutor;
+
+    NodeRpcHandler(ControlCluster cluster, GrpcCallExecutor callExecutor) {
+        this.cluster = cluster;
+        this.callExecutor = callExecutor;
+    }
+
+    @Override
+    public ServiceName name() {
+        return NodeServiceGrpcService.SERVICE_NAME;
+    }
+
+    @Override
+    public Descriptors.ServiceDescriptor descriptor() {
+        return NodeServiceGrpcService.SERVICE_DESCRIPTOR;
+    }
+
+    @Override
+    public void bind(GrpcServer server) {
+        server.callHandler(
+                NodeServiceGrpcService.ListNodes,
+                call -> callExecutor.unary(call, (request, identity) -> list(identity)));
+        server.callHandler(NodeServiceGrpcService.AddNode, call -> callExecutor.unary(call, this::add));
+        server.callHandler(
+                NodeServiceGrpcService.RemoveNode, call -> callExecutor.unary(call, this::remove));
+        server.callHandler(
+                NodeServiceGrpcService.TransferLeadership,
+                call -> callExecutor.unary(call, this::transfer));
+    }
+
+    private ListNodesResponse list(UserIdentity caller) {
+        requireAdministrator(caller, "list");
+        ControlCluster.View view = cluster.nodes();
+        return ListNodesResponse.newBuilder()
+                .setSeenBy(view.seenBy().value())
+                .addAllNodes(view.nodes().stream().map(NodeProtos::toProto).toList())
+                .build();
+    }
+
+    private AddNodeResponse add(AddNodeRequest request, UserIdentity caller) {
+        applyChange("add", caller, () -> cluster.add(NodeProtos.parseAddress(request)));
+        return AddNodeResponse.getDefaultInstance();
+    }
+
+    private RemoveNodeResponse remove(RemoveNodeRequest request, UserIdentity caller) {
+        applyChange(
+                "remove",
+                caller,
+                () -> cluster.remove(NodeProtos.parseName(request.getName()), request.getForce()));
+        return RemoveNodeResponse.getDefaultInstance();
+    }
+
+    private TransferLeadershipResponse transfer(
+            TransferLeadershipRequest request, UserIdentity caller) {
+        Optional<String> target = Optional.of(request.getTo()).filter(name -> !name.isEmpty());
+        NodeName leader =
+                applyChange("transfer", caller, () -> cluster.transferLeadership(target.map(NodeProtos::parseName)));
+        return TransferLeadershipResponse.newBuilder().setLeader(leader.value()).build();
+    }
+
+    private static void requireAdministrator(UserIdentity caller, String verb) {
+        if (!caller.inAdministratorsGroup()) {
+            throw new RpcException(
+                    RpcException.Reason.FORBIDDEN,
+                    caller.user()
+                            + " may not "
+                            + verb
+                            + " the control cluster's nodes: that needs the group "
+                            + UserIdentity.ADMINISTRATORS);
+        }
+    }
+
+    private static NodeName applyChange(String operation, UserIdentity caller, Supplier<Outcome> change) {
+        requireAdministrator(caller, "change");
+        return switch (change.get()) {
+            case Done done -> {
+                LOG.info(
+                        "event=nodes_changed change={} node={} user=\"{}\"",
+                        operation,
+                        done.node(),
+                        caller.user());
+                yield done.node();
+            }
+            case Refused refused -> throw NodeProtos.toRpcException(refused);
+        };
+    }
+}

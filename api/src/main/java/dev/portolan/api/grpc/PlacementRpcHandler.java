@@ -1,0 +1,159 @@
+package dev.portolan.api.grpc;
+
+import com.google.protobuf.Descriptors;
+
+import dev.portolan.api.grpc.v1.DrainRequest;
+import dev.portolan.api.grpc.v1.DrainResponse;
+import dev.portolan.api.grpc.v1.ExplainRequest;
+import dev.portolan.api.grpc.v1.ExplainResponse;
+import dev.portolan.api.grpc.v1.PlaceRequest;
+import dev.portolan.api.grpc.v1.PlaceResponse;
+import dev.portolan.api.grpc.v1.PlacementDecision;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
+import dev.portolan.api.grpc.v1.WatchPlacementsRequest;
+import dev.portolan.api.grpc.v1.WatchPlacementsResponse;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.WorkloadRef;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.common.ServiceName;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerRequest;
+import io.vertx.grpc.server.Service;
+
+import java.util.Optional;
+
+/**
+ * The gRPC {@code PlacementService}. Binds each method to {@link PlacementOperations} and converts the messages.
+ */
+final class PlacementRpcHandler implements Service {
+    private final Vertx vertx;
+    private final PlacementOperations operations;
+    private final GrpcCallExecutor callExecutor;
+
+    PlacementRpcHandler(Vertx vertx, PlacementOperations operations, GrpcCallExecutor callExecutor) {
+        this.vertx = vertx;
+        this.operations = operations;
+        this.callExecutor = callExecutor;
+    }
+
+    @Override
+    public ServiceName name() {
+        return PlacementServiceGrpcService.SERVICE_NAME;
+    }
+
+    @Override
+    public Descriptors.ServiceDescriptor descriptor() {
+        return PlacementServiceGrpcService.SERVICE_DESCRIPTOR;
+    }
+
+    @Override
+    public void bind(GrpcServer server) {
+        server.callHandler(
+                PlacementServiceGrpcService.Place, call -> callExecutor.unary(call, this::place));
+        server.callHandler(
+                PlacementServiceGrpcService.Explain, call -> callExecutor.unary(call, this::explain));
+        server.callHandler(
+                PlacementServiceGrpcService.WhatIf, call -> callExecutor.unary(call, operations::whatIf));
+        server.callHandler(
+                PlacementServiceGrpcService.PlaceBatch,
+                call -> callExecutor.unary(call, operations::placeBatch));
+        server.callHandler(
+                PlacementServiceGrpcService.Reserve, call -> callExecutor.unary(call, operations::reserve));
+        server.callHandler(
+                PlacementServiceGrpcService.Release, call -> callExecutor.unary(call, operations::release));
+        server.callHandler(
+                PlacementServiceGrpcService.Rebalance,
+                call -> callExecutor.unary(call, operations::rebalance));
+        server.callHandler(
+                PlacementServiceGrpcService.Drain, call -> callExecutor.unary(call, this::drain));
+        server.callHandler(PlacementServiceGrpcService.WatchPlacements, this::watch);
+    }
+
+    private PlaceResponse place(PlaceRequest request, UserIdentity identity) {
+        PlacementDecision decision =
+                switch (request.getWhatCase()) {
+                    case MANIFEST ->
+                            request.getDryRun()
+                                    ? dryRunDecision(
+                                            request,
+                                            operations.preview(request.getManifest(), identity))
+                                    : PlacementProtos.toDecision(
+                                            operations.place(
+                                                    request.getManifest(),
+                                                    request.getAllOrNothing(),
+                                                    identity));
+                    case WORKLOAD -> {
+                        WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
+                        yield request.getDryRun()
+                                ? dryRunDecision(request, operations.preview(workload, identity))
+                                : PlacementProtos.toDecision(operations.find(workload, identity));
+                    }
+                    case WHAT_NOT_SET ->
+                            throw new RpcException(
+                                    RpcException.Reason.INVALID,
+                                    "set either manifest or workload");
+                };
+        return PlaceResponse.newBuilder()
+                .setDecision(decision)
+                .setCommitted(!request.getDryRun())
+                .build();
+    }
+
+    private static PlacementDecision dryRunDecision(PlaceRequest request, Plan plan) {
+        if (request.getAllOrNothing() && plan.unplaced() > 0) {
+            throw new UnplacedReplicasException(plan);
+        }
+        return PlacementProtos.toDecision(
+                plan, request.getAllVerdicts() ? plan.verdicts() : plan.topVerdicts());
+    }
+
+    private ExplainResponse explain(ExplainRequest request, UserIdentity identity) {
+        PlacementOperations.Explanation explanation =
+                operations.explain(
+                        PlacementProtos.convertReference(request.getWorkload()),
+                        Optional.of(new Revision(request.getRevision()))
+                                .filter(revision -> revision.isAfter(Revision.ZERO)),
+                        identity);
+        Placement placement = explanation.placement();
+        ExplainResponse.Builder response =
+                ExplainResponse.newBuilder()
+                        .setDecision(PlacementProtos.toDecision(placement))
+                        .setExpired(explanation.expired());
+        placement.status().history().forEach(past -> response.addHistory(PlacementProtos.toPastDecision(past)));
+        return response.build();
+    }
+
+    private DrainResponse drain(DrainRequest request, UserIdentity identity) {
+        Revision revision =
+                operations.drain(PlacementProtos.clusterName(request.getCluster()), request.getUndo(), identity);
+        return DrainResponse.newBuilder().setRevision(revision.value()).build();
+    }
+
+    private void watch(GrpcServerRequest<WatchPlacementsRequest, WatchPlacementsResponse> call) {
+        Context context = vertx.getOrCreateContext();
+        UserIdentity identity = callExecutor.caller(call);
+        call.handler(request ->
+                callExecutor.watch(
+                        context,
+                        call,
+                        identity,
+                        responses -> {
+                            Optional<Revision> from =
+                                    request.getFromRevision() == 0
+                                            ? Optional.empty()
+                                            : Optional.of(new Revision(request.getFromRevision()));
+                            responses.attach(
+                                    operations.watch(
+                                            Namespace.of(request.getNamespace()),
+                                            from,
+                                            new PlacementWatchAdapter(responses),
+                                            identity));
+                        }));
+    }
+}

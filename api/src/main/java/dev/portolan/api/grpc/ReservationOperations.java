@@ -1,0 +1,104 @@
+package dev.portolan.api.grpc;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.grpc.v1.ReleaseRequest;
+import dev.portolan.api.grpc.v1.ReleaseResponse;
+import dev.portolan.api.grpc.v1.ReserveRequest;
+import dev.portolan.api.grpc.v1.ReserveResponse;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it holds capacity but does not run. Thread-safe.
+ */
+final class ReservationOperations {
+    private static final long DEFAULT_DURATION_SECONDS = 300;
+
+    private static final long MAX_DURATION_SECONDS = 86_400;
+
+    private final ResourceStore store;
+    private final ManifestWriter manifestWriter;
+    private final InstantSource clock;
+
+    ReservationOperations(ResourceStore store, ManifestWriter manifestWriter, InstantSource clock) {
+        this.clock = clock;
+        this.store = store;
+        this.manifestWriter = manifestWriter;
+    }
+
+    /**
+ * Applies and places a manifest; see {@link PlacementOperations#place}.
+ */
+    interface Placer {
+        Placement place(String manifest, boolean allOrNothing, UserIdentity caller);
+    }
+
+    ReserveResponse reserve(ReserveRequest request, UserIdentity caller, Placer placer) {
+        long seconds = request.getSeconds() == 0 ? DEFAULT_DURATION_SECONDS : request.getSeconds();
+        if (seconds > MAX_DURATION_SECONDS) {
+            throw new RpcException(
+                    RpcException.Reason.INVALID, "a reservation can last at most one day");
+        }
+        ObjectNode object = ManifestWriter.parse(request.getManifest());
+        ResourceRequest applyRequest = manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, true);
+        manifestWriter.authorize(caller, "patch", applyRequest.key());
+        if (store.get(applyRequest.key(), ReadConsistency.LINEARIZABLE)
+                .filter(existing -> ReservationAnnotation.expiry(existing.content()).isEmpty())
+                .isPresent()) {
+            throw new RpcException(RpcException.Reason.CONFLICT, applyRequest.key() + " already exists and is not a reservation");
+        }
+        Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
+        object.withObject("/metadata")
+                .withObject("/annotations")
+                .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
+        return ReserveResponse.newBuilder()
+                .setDecision(PlacementProtos.toDecision(placer.place(object.toString(), true, caller)))
+                .setUntilMillis(expiresAt.toEpochMilli())
+                .build();
+    }
+
+    ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
+        WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
+        ServedKind kind = manifestWriter.resolveKind(workload.apiVersion(), workload.kind());
+        ResourceKey key = new ResourceKey(kind.type(), workload.namespace(), workload.name());
+        manifestWriter.authorize(caller, "delete", key);
+        Optional<StoredObject> stored = store.get(key, ReadConsistency.LINEARIZABLE);
+        if (stored.filter(object -> ReservationAnnotation.expiry(object.content()).isPresent()).isEmpty()) {
+            throw new RpcException(
+                    RpcException.Reason.NOT_FOUND, "there is no reservation for " + key);
+        }
+        ResourceRequest resourceRequest =
+                new ResourceRequest(
+                        kind,
+                        key.namespace(),
+                        key.name(),
+                        "",
+                        new ApiRequest(
+                                "DELETE",
+                                "/" + key.name(),
+                                Map.of(),
+                                "application/json",
+                                "",
+                                ManifestWriter.FIELD_MANAGER,
+                                new byte[0],
+                                caller));
+        var _ = manifestWriter.execute(resourceRequest);
+        return ReleaseResponse.getDefaultInstance();
+    }
+}

@@ -1,0 +1,127 @@
+package dev.portolan.api.kube.discovery;
+
+import dev.portolan.api.kube.protocol.AcceptHeader;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.OpenApiDocuments;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The handler for API discovery, OpenAPI and {@code /version}. Each document is rendered once and cached. Thread-safe.
+ */
+public final class ApiDiscoveryHandler {
+    private static final String OPENAPI_V3 = "/openapi/v3/";
+
+    /**
+ * Older clients request OpenAPI v2 in this media type and accept an empty document.
+ */
+    private static final String OPENAPI_V2_TYPE =
+            "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
+
+    private static final List<String> AGGREGATED_VERSIONS = List.of("v2", "v2beta1");
+
+    private final KindRegistry kinds;
+    private final ApiResponse.Buffered version;
+    private final Map<String, ApiResponse.Buffered> responseCache = new ConcurrentHashMap<>();
+    private final Supplier<OpenApiDocuments> openApi;
+
+    public ApiDiscoveryHandler(
+            KindRegistry kinds, String kubernetesVersion, Supplier<OpenApiDocuments> openApi) {
+        this.kinds = kinds;
+        this.version = ApiResponse.json(200, VersionDocument.of(kubernetesVersion));
+        this.openApi = openApi;
+    }
+
+    public ApiResponse.Buffered version() {
+        return version;
+    }
+
+    /**
+ * Serves {@code /api} or {@code /apis}, as aggregated discovery if the client accepts that.
+ */
+    public ApiResponse.Buffered root(boolean core, ApiRequest request) {
+        String path = core ? "/api" : "/apis";
+        AcceptHeader.MediaType mediaType = AcceptHeader.parse(request.accept()).negotiateJson("APIGroupDiscoveryList");
+        String discoveryVersion = mediaType.parameter("v");
+        if (mediaType.parameter("g").equals("apidiscovery.k8s.io")
+                && AGGREGATED_VERSIONS.contains(discoveryVersion)) {
+            return responseCache.computeIfAbsent(
+                    path + discoveryVersion,
+                    key ->
+                            ApiResponse.bytes(
+                                    200,
+                                    "application/json;g=apidiscovery.k8s.io;v="
+                                            + discoveryVersion
+                                            + ";as=APIGroupDiscoveryList",
+                                    ResponseJson.toBytes(
+                                            AggregatedDiscovery.document(
+                                                    kinds, core, discoveryVersion))));
+        }
+        return responseCache.computeIfAbsent(
+                path,
+                key ->
+                        ApiResponse.json(
+                                200,
+                                core
+                                        ? LegacyDiscovery.coreVersions(kinds)
+                                        : LegacyDiscovery.groups(kinds)));
+    }
+
+    /**
+ * Serves {@code /apis/GROUP}.
+ */
+    public ApiResponse.Buffered group(String group) {
+        if (group.isEmpty() || !kinds.groups().contains(group)) {
+            throw ApiErrors.pathNotFound();
+        }
+        return responseCache.computeIfAbsent(
+                "/apis/" + group, key -> ApiResponse.json(200, LegacyDiscovery.group(kinds, group)));
+    }
+
+    /**
+ * Serves {@code /apis/GROUP/VERSION} or {@code /api/v1}.
+ */
+    public ApiResponse.Buffered resources(String group, String groupVersion) {
+        if (!kinds.versions(group).contains(groupVersion)) {
+            throw ApiErrors.pathNotFound();
+        }
+        return responseCache.computeIfAbsent(
+                "/" + group + "/" + groupVersion,
+                key -> ApiResponse.json(200, LegacyDiscovery.resources(kinds, group, groupVersion)));
+    }
+
+    /**
+ * Serves {@code /openapi/v2}, {@code /openapi/v3} and the documents under the latter.
+ * @throws ApiException 404 for an unknown document
+ */
+    public ApiResponse.Buffered openApi(ApiRequest request) {
+        String path = request.path();
+        if (path.equals("/openapi/v2")) {
+            return ApiResponse.bytes(200, OPENAPI_V2_TYPE, new byte[0]);
+        }
+        if (path.equals("/openapi/v3") || path.equals(OPENAPI_V3)) {
+            return ApiResponse.bytes(200, ApiResponse.JSON, openApi.get().index());
+        }
+        if (!path.startsWith(OPENAPI_V3)) {
+            throw ApiErrors.pathNotFound();
+        }
+        OpenApiDocuments.RenderedDocument document =
+                openApi.get()
+                        .document(path.substring(OPENAPI_V3.length()))
+                        .orElseThrow(ApiErrors::pathNotFound);
+        ApiResponse.Buffered response =
+                ApiResponse.bytes(200, ApiResponse.JSON, document.json())
+                        .withHeader(new ApiResponse.Header("ETag", "\"" + document.hash() + "\""));
+        return request.parameter("hash").filter(document.hash()::equals).isPresent()
+                ? response.withHeader(new ApiResponse.Header("Cache-Control", "public, immutable"))
+                : response;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.portolan.api.kube.discovery;
+
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+
+/**
+ * The verbs that API discovery advertises for resources and subresources.
+ */
+final class DiscoveryVerbs {
+    private static final List<String> RESOURCE_VERBS =
+            List.of(
+                    "create",
+                    "delete",
+                    "deletecollection",
+                    "get",
+                    "list",
+                    "patch",
+                    "update",
+                    "watch");
+    static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
+
+    private DiscoveryVerbs() {}
+
+    static List<String> of(ServedKind kind) {
+        return kind.type().equals(ResourceType.NAMESPACES)
+                ? RESOURCE_VERBS.stream().filter(verb -> !verb.equals("deletecollection")).toList()
+                : RESOURCE_VERBS;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.portolan.api.kube.http;
+
+import dev.portolan.api.HttpsListener;
+import dev.portolan.api.access.Impersonation;
+import dev.portolan.api.audit.AuditLog;
+import dev.portolan.api.audit.RequestAudit;
+import dev.portolan.api.flow.ClientConnection;
+import dev.portolan.api.flow.FlowControl;
+import dev.portolan.api.flow.RequestPermit;
+import dev.portolan.api.kube.KubernetesApi;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.RequestUrl;
+import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.RequestAuthenticator;
+import dev.portolan.api.security.UserIdentity;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop, applies flow control, and runs {@link KubernetesApi} on a virtual thread.
+ */
+public final class ApiHttpHandler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiHttpHandler.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Vertx vertx;
+    private final KubernetesApi api;
+    private final RequestAuthenticator authenticator;
+    private final AuditLog auditLog;
+    private final FlowControl flowControl;
+    private final ExecutorService executor;
+
+    /**
+ * Creates the handler.
+ * @param name the prefix of thread names
+ */
+    public ApiHttpHandler(
+            Vertx vertx,
+            String name,
+            KubernetesApi api,
+            RequestAuthenticator authenticator,
+            AuditLog auditLog,
+            FlowControl flowControl) {
+        this.auditLog = auditLog;
+        this.vertx = vertx;
+        this.api = api;
+        this.authenticator = authenticator;
+        this.flowControl = flowControl;
+        this.executor =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofVirtual().name(name + "-api-", 0).factory());
+    }
+
+    /** Handles a request; called on its event loop. */
+    public void handle(HttpServerRequest request) {
+        AuthenticationResult authentication =
+                authenticator.authenticate(
+                        Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
+                        () -> HttpsListener.peerCertificates(request.connection()));
+        UserIdentity caller =
+                authentication instanceof AuthenticationResult.Authenticated authenticated
+                        ? authenticated.identity()
+                        : UserIdentity.ANONYMOUS;
+        ClientConnection connection = ClientConnection.of(request);
+        Optional<RequestPermit> permit =
+                connection.beginRequest(caller)
+                        ? flowControl.open(caller, connection.address())
+                        : Optional.empty();
+        if (permit.isEmpty()) {
+            connection.abort();
+            return;
+        }
+        RequestAudit audit = auditLog.begin(request, authentication);
+        var exchange =
+                new ApiExchange(
+                        vertx.getOrCreateContext(),
+                        request,
+                        permit.get(),
+                        audit,
+                        ClientTimeouts.DEFAULT);
+        // No path that is open to anonymous clients takes a body.
+        RequestBody body = exchange.readBody(!caller.equals(UserIdentity.ANONYMOUS));
+        Function<byte[], ApiResponse> handler =
+                authentication instanceof AuthenticationResult.Rejected
+                        ? _ -> ApiErrors.unauthorized().status().toResponse()
+                        : bytes -> callApi(request, caller, bytes, audit);
+        try {
+            executor.execute(() -> exchange.serve(body, handler));
+        } catch (RejectedExecutionException closing) {
+            permit.get().close();
+            connection.abort();
+        }
+    }
+
+    private ApiResponse callApi(
+            HttpServerRequest request, UserIdentity caller, byte[] body, RequestAudit audit) {
+        Optional<UserIdentity> impersonated = Impersonation.fromHeaders(request.headers());
+        RequestUrl url = RequestUrl.parse(request.path(), request.query());
+        var apiRequest =
+                new ApiRequest(
+                        request.method().name(),
+                        url.path(),
+                        url.query(),
+                        header(request, HttpHeaders.ACCEPT),
+                        header(request, HttpHeaders.CONTENT_TYPE),
+                        header(request, HttpHeaders.USER_AGENT),
+                        body,
+                        caller);
+        audit.recordRequestBody(apiRequest);
+        return api.handle(apiRequest, impersonated);
+    }
+
+    private static String header(HttpServerRequest request, CharSequence name) {
+        String value = request.getHeader(name);
+        return value == null ? "" : value;
+    }
+
+    /**
+ * Interrupts running requests, including watches, and waits briefly for them to end.
+ */
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        try {
+            if (!executor.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("event=api_requests_linger");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.access.ObjectWrite;
+import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.flow.RequestCost;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.schema.SchemaDefaults;
+import dev.portolan.api.schema.SchemaValidator;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.schema.ValidationReport;
+import dev.portolan.model.resource.Document;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The stages that an object passes before it is stored: pruning of unknown fields, defaulting, metadata and schema validation, admission checks, and authorization of its content. Validation and admission each report their errors together.
+ */
+final class AdmissionPipeline {
+    private final List<AdmissionCheck> admissionChecks;
+    private final AdmissionCheck.ObjectLister objectLister;
+    private final WriteAuthorizer authorizer;
+
+    AdmissionPipeline(List<AdmissionCheck> admissionChecks, AdmissionCheck.ObjectLister objectLister, WriteAuthorizer authorizer) {
+        this.admissionChecks = List.copyOf(admissionChecks);
+        this.objectLister = objectLister;
+        this.authorizer = authorizer;
+    }
+
+    /**
+ * A submitted object without its unknown fields.
+ * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
+ */
+    record Decoded(ObjectNode object, List<String> warnings) {}
+
+    /**
+ * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
+ * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
+ */
+    Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
+        ObjectLimits.check(object);
+        RequestCost.lockIfLargeObject(() -> Document.wrap(object).weight());
+        ValidationReport report = SchemaValidator.validate(kind.schema(), object);
+        if (report.unknownFields().isEmpty()) {
+            return new Decoded(object, List.of());
+        }
+        String mode = request.parameter("fieldValidation").orElse("Warn");
+        List<String> warnings =
+                switch (mode) {
+                    case "Strict" -> throw ApiErrors.badRequest(report.strictError());
+                    case "Warn" -> report.warnings();
+                    case "Ignore" -> List.of();
+                    default ->
+                            throw ApiErrors.badRequest(
+                                    "fieldValidation must be Strict, Warn or Ignore, not \""
+                                            + mode
+                                            + "\"");
+                };
+        return new Decoded(SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(), warnings);
+    }
+
+    /**
+ * Defaults, validates and authorizes the object to be stored. Takes ownership of {@code object}.
+ * @throws ApiException 422 with the validation errors, or 403 if the content needs permissions that the caller lacks
+ */
+    AdmittedObject admit(
+            ResourceRequest resourceRequest, ObjectNode object, Optional<Document> old, List<String> earlierWarnings) {
+        ServedKind kind = resourceRequest.kind();
+        List<StatusCause> causes = new ArrayList<>(MetadataValidator.validate(kind, object.path("metadata")));
+        Document document = SchemaDefaults.apply(kind, Document.wrap(object));
+        SchemaValidator.validate(kind.schema(), document.node()).problems().stream()
+                .map(problem ->
+                        new StatusCause(problem.cause().name(), problem.field(), problem.message()))
+                .filter(cause ->
+                        causes.stream().noneMatch(reported -> reported.field().equals(cause.field())))
+                .forEach(causes::add);
+        rejectIfInvalid(kind, document, causes);
+
+        List<String> warnings = new ArrayList<>(earlierWarnings);
+        for (AdmissionCheck admission : admissionChecks) {
+            AdmissionCheck.Review review =
+                    admission.review(new AdmissionCheck.Input(kind, document, old, objectLister));
+            causes.addAll(review.causes());
+            warnings.addAll(review.warnings());
+        }
+        rejectIfInvalid(kind, document, causes);
+        Document authorized =
+                authorizer.authorize(
+                        new ObjectWrite(resourceRequest.request().caller(), kind.type(), document, old),
+                        warnings::add);
+        return new AdmittedObject(authorized, warnings);
+    }
+
+    private static void rejectIfInvalid(ServedKind kind, Document document, List<StatusCause> causes) {
+        if (!causes.isEmpty()) {
+            throw ApiErrors.invalid(kind.group(), kind.kind(), document.name(), causes);
+        }
+    }
+}

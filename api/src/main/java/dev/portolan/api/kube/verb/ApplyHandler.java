@@ -1,0 +1,181 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.patch.ApplyResult;
+import dev.portolan.api.patch.FieldManager;
+import dev.portolan.api.patch.ServerSideApply;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The handler for server-side apply. It creates the object or merges the applied configuration into it, and retries after concurrent writes.
+ */
+final class ApplyHandler {
+    private final OptimisticStore store;
+    private final RbacAuthorizer rbacAuthorizer;
+    private final AdmissionPipeline pipeline;
+    private final CreateHandler createHandler;
+    private final UpdateHandler updateHandler;
+    private final InstantSource clock;
+
+    ApplyHandler(
+            OptimisticStore store,
+            RbacAuthorizer rbacAuthorizer,
+            AdmissionPipeline pipeline,
+            CreateHandler createHandler,
+            UpdateHandler updateHandler,
+            InstantSource clock) {
+        this.store = store;
+        this.rbacAuthorizer = rbacAuthorizer;
+        this.pipeline = pipeline;
+        this.createHandler = createHandler;
+        this.updateHandler = updateHandler;
+        this.clock = clock;
+    }
+
+    /**
+ * Applies the request body.
+ * @throws ApiException if the request is rejected; a 409 lists the fields that conflict with other managers
+ */
+    ApiResponse.Buffered apply(ResourceRequest resourceRequest) {
+        if (resourceRequest.request().parameter("fieldManager").isEmpty()) {
+            throw ApiErrors.invalid(
+                    "meta.k8s.io",
+                    "PatchOptions",
+                    "",
+                    List.of(StatusCause.required("fieldManager", "is required for apply patch")));
+        }
+        ObjectNode body = RequestBodyParser.parseYamlObject(resourceRequest.request().body());
+        MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), body);
+        requireNoManagedFields(body);
+        AdmissionPipeline.Decoded decoded = pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
+        ObjectNode config = decoded.object();
+        List<String> warnings = decoded.warnings();
+        for (int attempt = resourceRequest.isDryRun() ? 1 : 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+            Optional<StoredObject> current = store.readForAttempt(resourceRequest.key(), attempt);
+            Optional<ApiResponse.Buffered> response =
+                    current.isPresent()
+                            ? update(resourceRequest, current.get(), config, warnings)
+                            : create(resourceRequest, config, warnings);
+            if (response.isPresent()) {
+                return response.get();
+            }
+        }
+        throw ApiErrors.staleResourceVersion(resourceRequest.key());
+    }
+
+    private Optional<ApiResponse.Buffered> create(ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
+        if (!resourceRequest.subresource().isEmpty()) {
+            throw ApiErrors.notFound(resourceRequest.key());
+        }
+        rbacAuthorizer.require(resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
+        Instant now = clock.instant();
+        Document applied = mergeConfig(resourceRequest, Optional.empty(), config, now);
+        ObjectNode body = applied.mutableCopy();
+        // As in Kubernetes, an apply that creates the object ignores the resourceVersion.
+        body.withObject("/metadata").remove("resourceVersion");
+        AdmittedObject admitted = createHandler.admitNew(resourceRequest, body, now);
+        try {
+            StoredObject created = createHandler.persist(resourceRequest, admitted.content());
+            return Optional.of(respond(201, resourceRequest, created, warnings, admitted));
+        } catch (ApiException e) {
+            if (e.status().reason().equals("AlreadyExists")) {
+                // A concurrent request created the object. Retry as an update.
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Optional<ApiResponse.Buffered> update(
+            ResourceRequest resourceRequest, StoredObject current, ObjectNode config, List<String> warnings) {
+        String expectedVersion = config.path("metadata").path("resourceVersion").asText();
+        if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
+            throw ApiErrors.staleResourceVersion(resourceRequest.key());
+        }
+        Instant now = clock.instant();
+        Document old = current.content();
+        Document applied = mergeConfig(resourceRequest, Optional.of(old), config, now);
+        ObjectNode next = MetadataRules.prepareForUpdate(resourceRequest, resourceRequest.key(), old, applied.mutableCopy());
+        copyManagedFields(next, applied);
+        KindNormalizer.normalize(resourceRequest.kind(), next);
+        AdmittedObject admitted = pipeline.admit(resourceRequest, next, Optional.of(old), List.of());
+        return updateHandler.persist(resourceRequest, current, admitted.content())
+                .map(object -> respond(200, resourceRequest, object, warnings, admitted));
+    }
+
+    private ApiResponse.Buffered respond(
+            int code, ResourceRequest resourceRequest, StoredObject object, List<String> warnings, AdmittedObject admitted) {
+        List<String> allWarnings = new ArrayList<>(warnings);
+        allWarnings.addAll(admitted.warnings());
+        return ApiResponse.json(
+                        code,
+                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                                .render(object))
+                .withWarnings(allWarnings);
+    }
+
+    private static Document mergeConfig(
+            ResourceRequest resourceRequest, Optional<Document> live, ObjectNode config, Instant now) {
+        ApplyResult result =
+                ServerSideApply.apply(
+                        resourceRequest.kind().schema(),
+                        live,
+                        Document.copyOf(config),
+                        new FieldManager(resourceRequest.fieldManager(), resourceRequest.subresource()),
+                        resourceRequest.request().flag("force"),
+                        now);
+        return switch (result) {
+            case ApplyResult.Applied(Document object) -> object;
+            case ApplyResult.Conflicts conflicts -> throw conflict(conflicts);
+            case ApplyResult.Invalid(String message) ->
+                    throw ApiErrors.invalid(
+                            resourceRequest.kind().group(),
+                            resourceRequest.kind().kind(),
+                            resourceRequest.name(),
+                            List.of(StatusCause.invalid("patch", message)));
+        };
+    }
+
+    private static ApiException conflict(ApplyResult.Conflicts conflicts) {
+        List<StatusCause> causes =
+                conflicts.conflicts().stream()
+                        .map(conflict ->
+                                new StatusCause(
+                                        "FieldManagerConflict",
+                                        conflict.field(),
+                                        conflict.message()))
+                        .toList();
+        return new ApiException(new FailureStatus(409, "Conflict", conflicts.message()).withCauses(causes));
+    }
+
+    /**
+ * Copies the new managedFields, which a status apply would lose because it keeps the old metadata.
+ */
+    private static void copyManagedFields(ObjectNode next, Document applied) {
+        if (applied.has("metadata", "managedFields")) {
+            next.withObject("/metadata")
+                    .set("managedFields", applied.at("metadata", "managedFields").deepCopy());
+        }
+    }
+
+    private static void requireNoManagedFields(ObjectNode config) {
+        if (!config.path("metadata").path("managedFields").isEmpty()) {
+            throw ApiErrors.badRequest("metadata.managedFields must be nil");
+        }
+    }
+}

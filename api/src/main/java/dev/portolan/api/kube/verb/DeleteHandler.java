@@ -1,0 +1,171 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.kube.query.ListPage;
+import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The handler for {@code DELETE}. An object without finalizers is removed immediately; one with finalizers gets a deletionTimestamp. Deleting a namespace also deletes its contents.
+ */
+final class DeleteHandler {
+    private static final Set<String> PROTECTED_NAMESPACES =
+            Set.of("default", "kube-system", Namespace.SYSTEM.name());
+
+    private final OptimisticStore store;
+    private final NamespaceDeleter namespaceDeleter;
+    private final ReadHandler readHandler;
+    private final WriteAuthorizer authorizer;
+    private final boolean collectsGarbage;
+    private final InstantSource clock;
+
+    DeleteHandler(
+            OptimisticStore store,
+            NamespaceDeleter namespaceDeleter,
+            ReadHandler readHandler,
+            WriteAuthorizer authorizer,
+            boolean collectsGarbage,
+            InstantSource clock) {
+        this.store = store;
+        this.namespaceDeleter = namespaceDeleter;
+        this.readHandler = readHandler;
+        this.authorizer = authorizer;
+        this.collectsGarbage = collectsGarbage;
+        this.clock = clock;
+    }
+
+    /**
+ * The result of deleting one object.
+ */
+    sealed interface Deletion {
+        StoredObject object();
+
+        record Removed(StoredObject object) implements Deletion {}
+
+        /**
+ * The object remains until its finalizers, or a namespace's contents, are gone.
+ */
+        record Terminating(StoredObject object) implements Deletion {}
+    }
+
+    ApiResponse.Buffered delete(ResourceRequest resourceRequest) {
+        DeleteOptions options = DeleteOptions.of(resourceRequest);
+        return switch (delete(resourceRequest.key(), options, resourceRequest.request().caller())) {
+            case Deletion.Removed(StoredObject object) -> ApiResponse.json(200, successStatus(object));
+            case Deletion.Terminating(StoredObject object) ->
+                    ApiResponse.json(
+                            200,
+                            ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                                    .render(object));
+        };
+    }
+
+    /**
+ * Deletes the objects that match the request's selectors, one at a time.
+ */
+    ApiResponse deleteCollection(ResourceRequest resourceRequest) {
+        if (resourceRequest.kind().type().equals(ResourceType.NAMESPACES)) {
+            // Kubernetes does not support deletecollection on namespaces either.
+            throw ApiErrors.methodNotAllowed();
+        }
+        DeleteOptions options = DeleteOptions.of(resourceRequest);
+        ListPage page = readHandler.page(resourceRequest);
+        page.items().forEach(options::checkPreconditions);
+        List<StoredObject> deleted = new ArrayList<>();
+        for (StoredObject object : page.items()) {
+            try {
+                deleted.add(delete(object.key(), options, resourceRequest.request().caller()).object());
+            } catch (ApiException e) {
+                if (e.status().code() != 404) {
+                    throw e;
+                }
+            }
+        }
+        ListPage result =
+                new ListPage(page.revision(), deleted, Optional.empty(), page.remaining());
+        return ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                .renderList(result, List.of());
+    }
+
+    private Deletion delete(ResourceKey key, DeleteOptions options, UserIdentity caller) {
+        if (key.type().equals(ResourceType.NAMESPACES) && PROTECTED_NAMESPACES.contains(key.name())) {
+            throw ApiErrors.forbidden(key, "this namespace may not be deleted");
+        }
+        for (int attempt = options.dryRun() ? 1 : 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+            StoredObject current =
+                    store.readForAttempt(key, attempt).orElseThrow(() -> ApiErrors.notFound(key));
+            authorizer.authorizeDelete(caller, current);
+            options.checkPreconditions(current);
+            Optional<Deletion> deletion = tryDelete(current, options);
+            if (deletion.isPresent()) {
+                return deletion.get();
+            }
+        }
+        throw ApiErrors.staleResourceVersion(key);
+    }
+
+    private Optional<Deletion> tryDelete(StoredObject current, DeleteOptions options) {
+        List<String> finalizers = finalizersOf(current, options);
+        boolean isNamespace = current.key().type().equals(ResourceType.NAMESPACES);
+        if (options.dryRun()) {
+            return Optional.of(
+                    finalizers.isEmpty()
+                            ? new Deletion.Removed(current)
+                            : new Deletion.Terminating(current));
+        }
+        if (finalizers.isEmpty() && !isNamespace) {
+            return store.tryRemove(current).map(Deletion.Removed::new);
+        }
+        Document markedContent = MetadataRules.markForDeletion(current.content(), finalizers, clock.instant());
+        Optional<StoredObject> marked =
+                store.tryReplace(current, isNamespace ? withTerminatingPhase(markedContent) : markedContent);
+        if (isNamespace && marked.isPresent()) {
+            return Optional.of(namespaceDeleter.deleteWithContents(marked.get()));
+        }
+        return marked.map(Deletion.Terminating::new);
+    }
+
+    private List<String> finalizersOf(StoredObject object, DeleteOptions options) {
+        List<String> finalizers = new ArrayList<>(MetadataRules.finalizers(object.content()));
+        if (collectsGarbage) {
+            options.finalizer()
+                    .filter(name -> !finalizers.contains(name))
+                    .ifPresent(finalizers::add);
+        }
+        return finalizers;
+    }
+
+    private static Document withTerminatingPhase(Document namespace) {
+        return namespace.edit(root -> root.withObject("/status").put("phase", "Terminating"));
+    }
+
+    private static ObjectNode successStatus(StoredObject removed) {
+        ObjectNode status = ResponseJson.newTypedObject("v1", "Status");
+        status.put("status", "Success");
+        ObjectNode details = status.putObject("details");
+        details.put("name", removed.key().name());
+        if (!removed.key().type().group().isEmpty()) {
+            details.put("group", removed.key().type().group());
+        }
+        details.put("kind", removed.key().type().plural());
+        details.put("uid", removed.content().uid());
+        return status;
+    }
+}

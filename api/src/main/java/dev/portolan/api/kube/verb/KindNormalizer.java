@@ -1,0 +1,86 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.resource.ResourceType;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease or Event is written.
+ */
+final class KindNormalizer {
+    private static final Pattern TIME_PARTS =
+            Pattern.compile("(.{19})(?:\\.(\\d{1,9}))?(Z|[+-].{5})");
+
+    private KindNormalizer() {}
+
+    /**
+ * Normalizes an object in place.
+ */
+    static void normalize(ServedKind kind, ObjectNode object) {
+        if (kind.type().equals(ResourceType.NAMESPACES)) {
+            normalizeNamespace(object);
+        } else if (kind.type().equals(ResourceType.SECRETS)) {
+            encodeStringData(object);
+        } else if (kind.kind().equals("Lease")) {
+            formatMicroTime(object.path("spec"), "acquireTime");
+            formatMicroTime(object.path("spec"), "renewTime");
+        } else if (kind.kind().equals("Event")) {
+            formatMicroTime(object, "eventTime");
+            formatMicroTime(object.path("series"), "lastObservedTime");
+        }
+    }
+
+    /**
+ * Gives a MicroTime exactly six decimals, as Go clients require. Schema validation rejects malformed times later.
+ */
+    private static void formatMicroTime(JsonNode parent, String field) {
+        Matcher time = TIME_PARTS.matcher(parent.path(field).asText());
+        if (parent instanceof ObjectNode object && time.matches()) {
+            String decimals = Objects.requireNonNullElse(time.group(2), "") + "000000";
+            object.put(field, time.group(1) + "." + decimals.substring(0, 6) + time.group(3));
+        }
+    }
+
+    private static void normalizeNamespace(ObjectNode namespace) {
+        ObjectNode metadata = (ObjectNode) namespace.get("metadata");
+        if (!(metadata.get("labels") instanceof ObjectNode)) {
+            metadata.putObject("labels");
+        }
+        ((ObjectNode) metadata.get("labels"))
+                .put("kubernetes.io/metadata.name", metadata.path("name").asText());
+        if (!(namespace.get("status") instanceof ObjectNode)) {
+            namespace.putObject("status").put("phase", "Active");
+        }
+    }
+
+    /**
+ * Moves the write-only {@code stringData} into {@code data}, encoded as Base64.
+ */
+    private static void encodeStringData(ObjectNode secret) {
+        JsonNode stringData = secret.remove("stringData");
+        if (!(stringData instanceof ObjectNode entries)) {
+            return;
+        }
+        if (!(secret.get("data") instanceof ObjectNode)) {
+            secret.putObject("data");
+        }
+        ObjectNode data = (ObjectNode) secret.get("data");
+        entries.properties()
+                .forEach(entry ->
+                        data.put(
+                                entry.getKey(),
+                                Base64.getEncoder()
+                                        .encodeToString(
+                                                entry.getValue()
+                                                        .asText()
+                                                        .getBytes(StandardCharsets.UTF_8))));
+    }
+}

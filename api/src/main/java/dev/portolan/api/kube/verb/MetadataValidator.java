@@ -1,0 +1,140 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.schema.SchemaValidator;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.resource.LabelSyntax;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The validator of an object's name, labels and annotations.
+ */
+final class MetadataValidator {
+    private static final int MAX_SUBDOMAIN_LENGTH = 253;
+    private static final int MAX_DNS_LABEL_LENGTH = 63;
+    private static final int MAX_RBAC_NAME_LENGTH = 1024;
+    private static final int MAX_ANNOTATIONS_BYTES = 256 * 1024;
+
+    private static final Pattern DNS_SUBDOMAIN =
+            Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
+    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
+
+    /**
+ * Types whose names appear in DNS names or label values, and must therefore be DNS labels.
+ */
+    private static final Set<ResourceType> DNS_LABEL_NAMED_TYPES =
+            Set.of(
+                    ResourceType.NAMESPACES,
+                    ResourceType.SERVICES,
+                    ResourceType.SERVICE_EXPORTS,
+                    ResourceType.SERVICE_IMPORTS,
+                    ResourceType.MEMBER_CLUSTERS);
+
+    /**
+ * RBAC names only have to be valid path segments, so they may contain colons and capitals.
+ */
+    private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
+
+    private MetadataValidator() {}
+
+    /**
+ * Returns the errors in an object's metadata, up to {@link SchemaValidator#MAX_PROBLEMS}.
+ */
+    static List<StatusCause> validate(ServedKind kind, JsonNode metadata) {
+        List<StatusCause> causes = new ArrayList<>();
+        String name = metadata.path("name").asText();
+        if (name.isEmpty()) {
+            causes.add(StatusCause.required("metadata.name", "name or generateName is required"));
+        } else {
+            checkName(kind, name, causes);
+        }
+        checkStringMap("labels", metadata.path("labels"), causes);
+        checkStringMap("annotations", metadata.path("annotations"), causes);
+        for (Map.Entry<String, JsonNode> label : metadata.path("labels").properties()) {
+            if (!LabelSyntax.isKey(label.getKey())) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata.labels",
+                                "\"" + label.getKey() + "\": a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional domain prefix, as in example.com/tier"));
+            }
+            if (label.getValue().isTextual() && !LabelSyntax.isValue(label.getValue().asText())) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata.labels",
+                                "\""
+                                        + label.getValue().asText()
+                                        + "\": a label's value is at most 63 letters, digits, '-',"
+                                        + " '_' and '.', and begins and ends with a letter or"
+                                        + " digit"));
+            }
+        }
+        return causes.stream().limit(SchemaValidator.MAX_PROBLEMS).toList();
+    }
+
+    private static void checkName(ServedKind kind, String name, List<StatusCause> causes) {
+        if (kind.group().equals(RBAC_GROUP)) {
+            if (name.length() > MAX_RBAC_NAME_LENGTH) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata.name",
+                                "must have at most " + MAX_RBAC_NAME_LENGTH + " characters"));
+            }
+            if (name.contains("/") || name.contains("%") || name.equals(".") || name.equals("..")) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata.name", "\"" + name + "\": must not contain '/' or '%'"));
+            }
+        } else if (DNS_LABEL_NAMED_TYPES.contains(kind.type())) {
+            if (name.length() > MAX_DNS_LABEL_LENGTH || !DNS_LABEL.matcher(name).matches()) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata.name",
+                                "\""
+                                        + name
+                                        + "\": must be a DNS label: at most 63 lower-case letters,"
+                                        + " digits and '-', beginning and ending with a letter or"
+                                        + " digit"));
+            }
+        } else if (name.length() > MAX_SUBDOMAIN_LENGTH || !DNS_SUBDOMAIN.matcher(name).matches()) {
+            causes.add(
+                    StatusCause.invalid(
+                            "metadata.name",
+                            "\""
+                                    + name
+                                    + "\": must be a DNS subdomain: at most 253 lower-case letters,"
+                                    + " digits, '-' and '.', each part beginning and ending with a"
+                                    + " letter or digit"));
+        }
+    }
+
+    private static void checkStringMap(String field, JsonNode map, List<StatusCause> causes) {
+        int bytes = 0;
+        for (Map.Entry<String, JsonNode> entry : map.properties()) {
+            bytes += entry.getKey().length() + entry.getValue().asText().length();
+            if (!entry.getValue().isTextual()) {
+                causes.add(
+                        StatusCause.invalid(
+                                "metadata." + field,
+                                entry.getKey()
+                                        + ": "
+                                        + entry.getValue()
+                                        + ": must be a string; put it in quotes"));
+            }
+        }
+        if (bytes > MAX_ANNOTATIONS_BYTES) {
+            causes.add(
+                    new StatusCause(
+                            "FieldValueTooLong",
+                            "metadata." + field,
+                            "Too long: must have at most " + MAX_ANNOTATIONS_BYTES + " bytes"));
+        }
+    }
+}

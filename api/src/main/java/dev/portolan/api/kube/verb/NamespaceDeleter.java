@@ -1,0 +1,116 @@
+package dev.portolan.api.kube.verb;
+
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cascading deletion of a namespace: it deletes the contents, and removes the namespace once it is empty.
+ */
+final class NamespaceDeleter {
+    /**
+ * Repeated sweeps catch objects that were created while the namespace was being emptied.
+ */
+    private static final int MAX_SWEEPS = 5;
+
+    private final ResourceStore store;
+    private final OptimisticStore access;
+    private final InstantSource clock;
+
+    NamespaceDeleter(ResourceStore store, OptimisticStore access, InstantSource clock) {
+        this.store = store;
+        this.access = access;
+        this.clock = clock;
+    }
+
+    /**
+ * Deletes the contents of a terminating namespace, then the namespace itself if nothing remains.
+ */
+    DeleteHandler.Deletion deleteWithContents(StoredObject namespace) {
+        Namespace name = Namespace.of(namespace.key().name());
+        for (int sweep = 0; sweep < MAX_SWEEPS; sweep++) {
+            List<StoredObject> objects = objectsIn(name);
+            if (objects.isEmpty()) {
+                break;
+            }
+            objects.forEach(this::removeOrMark);
+        }
+        return removeIfEmpty(namespace);
+    }
+
+    /**
+ * Removes a terminating namespace if its last object has just been removed.
+ */
+    void finishDeletionIfEmpty(Namespace namespace) {
+        if (namespace.isNone()) {
+            return;
+        }
+        ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, namespace.name());
+        access.readForAttempt(key, 0)
+                .filter(object -> MetadataRules.isTerminating(object.content()))
+                .ifPresent(this::removeIfEmpty);
+    }
+
+    private DeleteHandler.Deletion removeIfEmpty(StoredObject marked) {
+        ResourceKey key = marked.key();
+        StoredObject latest = access.readForAttempt(key, 0).orElse(null);
+        for (int attempt = 0; latest != null && attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+            if (!MetadataRules.finalizers(latest.content()).isEmpty()
+                    || !objectsIn(Namespace.of(key.name())).isEmpty()) {
+                return new DeleteHandler.Deletion.Terminating(latest);
+            }
+            Optional<StoredObject> removed = access.tryRemove(latest);
+            if (removed.isPresent()) {
+                return new DeleteHandler.Deletion.Removed(removed.get());
+            }
+            latest = access.readForAttempt(key, 1).orElse(null);
+        }
+        if (latest != null) {
+            throw ApiErrors.staleResourceVersion(key);
+        }
+        // Another request or a controller has finished the deletion.
+        return new DeleteHandler.Deletion.Removed(marked);
+    }
+
+    private void removeOrMark(StoredObject listed) {
+        for (int attempt = 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+            StoredObject object = access.readForAttempt(listed.key(), attempt).orElse(null);
+            if (object == null || tryRemoveOrMark(object)) {
+                return;
+            }
+        }
+    }
+
+    private boolean tryRemoveOrMark(StoredObject object) {
+        List<String> finalizers = MetadataRules.finalizers(object.content());
+        if (finalizers.isEmpty()) {
+            return access.tryRemove(object).isPresent();
+        }
+        return MetadataRules.isTerminating(object.content())
+                || access.tryReplace(
+                                object,
+                                MetadataRules.markForDeletion(object.content(), finalizers, clock.instant()))
+                        .isPresent();
+    }
+
+    private List<StoredObject> objectsIn(Namespace namespace) {
+        List<StoredObject> objects = new ArrayList<>();
+        for (ResourceType type : store.types()) {
+            store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
+                    // Never delete cluster-scoped objects, even if a store includes them in a
+                    // namespaced list.
+                    .filter(object -> object.key().namespace().equals(namespace))
+                    .forEach(objects::add);
+        }
+        return objects;
+    }
+}

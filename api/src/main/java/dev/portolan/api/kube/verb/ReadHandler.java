@@ -1,0 +1,121 @@
+package dev.portolan.api.kube.verb;
+
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.query.ContinueToken;
+import dev.portolan.api.kube.query.ListPage;
+import dev.portolan.api.kube.query.ResourceVersionOptions;
+import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceList;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The handler for get and list. A read without a resourceVersion is linearizable. If there is no quorum, it falls back to this node's local copy and returns a warning.
+ */
+final class ReadHandler {
+    private final ResourceStore store;
+    private final InstantSource clock;
+
+    ReadHandler(ResourceStore store, InstantSource clock) {
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /**
+ * The result of a read, with warnings for the client.
+ */
+    record ReadResult<T>(T value, List<String> warnings) {}
+
+    ApiResponse.Buffered get(ResourceRequest resourceRequest) {
+        ReadResult<Optional<StoredObject>> result =
+                readWithFallback(
+                        ResourceVersionOptions.consistency(resourceRequest.request()),
+                        consistency -> store.get(resourceRequest.key(), consistency));
+        StoredObject object = result.value().orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
+        return ApiResponse.json(
+                        200,
+                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                                .render(object))
+                .withWarnings(result.warnings());
+    }
+
+    ApiResponse list(ResourceRequest resourceRequest) {
+        ObjectRenderer objectRenderer =
+                ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant());
+        ReadResult<ListPage> page = readPage(resourceRequest);
+        return objectRenderer.renderList(page.value(), page.warnings());
+    }
+
+    /**
+ * Returns the objects that a collection request selects.
+ */
+    ListPage page(ResourceRequest resourceRequest) {
+        return readPage(resourceRequest).value();
+    }
+
+    private ReadResult<ListPage> readPage(ResourceRequest resourceRequest) {
+        ApiRequest request = resourceRequest.request();
+        ListSelector selector = ListSelector.of(request, resourceRequest.kind().type());
+        Optional<ContinueToken> after = request.parameter("continue").map(ContinueToken::parse);
+        int limit = ListPage.parseLimit(request);
+        ReadResult<ResourceList> collection = readAll(resourceRequest, after);
+        return new ReadResult<>(ListPage.select(collection.value(), selector, after, limit), collection.warnings());
+    }
+
+    private ReadResult<ResourceList> readAll(ResourceRequest resourceRequest, Optional<ContinueToken> after) {
+        Optional<Revision> exact =
+                after.map(ContinueToken::revision)
+                        .or(() -> ResourceVersionOptions.exactRevision(resourceRequest.request()));
+        if (exact.isPresent()) {
+            return new ReadResult<>(listAt(resourceRequest, exact.get(), after.isPresent()), List.of());
+        }
+        return readWithFallback(
+                ResourceVersionOptions.consistency(resourceRequest.request()),
+                consistency -> store.list(resourceRequest.kind().type(), resourceRequest.namespace(), consistency));
+    }
+
+    private ResourceList listAt(ResourceRequest resourceRequest, Revision revision, boolean continued) {
+        try {
+            return store.listAt(resourceRequest.kind().type(), resourceRequest.namespace(), revision);
+        } catch (StoreException e) {
+            if (e.reason() == StoreException.Reason.EXPIRED && continued) {
+                throw new ApiException(
+                        ApiErrors.expired(
+                                "The provided continue parameter is too old to display a consistent"
+                                        + " list result. Start a new list without the continue"
+                                        + " parameter."));
+            }
+            throw e;
+        }
+    }
+
+    /**
+ * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.
+ */
+    private <T> ReadResult<T> readWithFallback(ReadConsistency consistency, Function<ReadConsistency, T> query) {
+        try {
+            return new ReadResult<>(query.apply(consistency), List.of());
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.UNAVAILABLE
+                    || !(consistency instanceof ReadConsistency.Linearizable)) {
+                throw e;
+            }
+            return new ReadResult<>(
+                    query.apply(ReadConsistency.LOCAL),
+                    List.of(
+                            "no quorum: served from this node's local copy at revision " + store.revision() + ", which may be out of date"));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.portolan.api.kube.verb;
+
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.access.AccessRequest;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An API request together with the collection, object or subresource that its path resolves to.
+ * @param name the object's name; empty for a collection
+ * @param subresource the subresource; empty for the main resource
+ */
+public record ResourceRequest(
+        ServedKind kind, Namespace namespace, String name, String subresource, ApiRequest request) {
+    private static final String DEFAULT_MANAGER = "unknown";
+
+    public ResourceKey key() {
+        return key(name);
+    }
+
+    ResourceKey key(String objectName) {
+        return new ResourceKey(kind.type(), namespace, objectName);
+    }
+
+    /**
+ * Returns true if the request has {@code dryRun=All}.
+ * @throws ApiException 400 for any other non-empty value
+ */
+    public boolean isDryRun() {
+        List<String> values = request.query().getOrDefault("dryRun", List.of());
+        for (String value : values) {
+            if (!value.equals("All") && !value.isEmpty()) {
+                throw ApiErrors.badRequest("dryRun must be All, not \"" + value + "\"");
+            }
+        }
+        return values.contains("All");
+    }
+
+    /**
+ * Returns the {@code fieldManager} parameter, which defaults to the User-Agent up to its first slash.
+ */
+    public String fieldManager() {
+        return request.parameter("fieldManager")
+                .or(() ->
+                        Optional.of(request.userAgent().split("/", 2)[0])
+                                .filter(name -> !name.isEmpty()))
+                .orElse(DEFAULT_MANAGER);
+    }
+
+    /**
+ * Returns the RBAC attributes of this request, with the verb derived from the HTTP method.
+ */
+    AccessRequest.Resource accessRequest() {
+        boolean isCollection = name.isEmpty();
+        return accessRequest(
+                switch (request.method()) {
+                    case "GET" -> isCollection ? "list" : "get";
+                    case "POST" -> "create";
+                    case "PUT" -> "update";
+                    case "PATCH" -> "patch";
+                    case "DELETE" -> isCollection ? "deletecollection" : "delete";
+                    default -> throw ApiErrors.methodNotAllowed();
+                });
+    }
+
+    /**
+ * Returns the RBAC attributes for a verb. A list or watch that selects one name needs permission for that name only.
+ */
+    public AccessRequest.Resource accessRequest(String verb) {
+        String objectName =
+                name.isEmpty() && (verb.equals("list") || verb.equals("watch"))
+                        ? ListSelector.of(request, kind.type()).fields().requiredName().orElse("")
+                        : name;
+        return new AccessRequest.Resource(
+                verb,
+                kind.group(),
+                subresource.isEmpty() ? kind.plural() : kind.plural() + "/" + subresource,
+                kind.type().equals(ResourceType.NAMESPACES) ? Namespace.of(name) : namespace,
+                objectName);
+    }
+
+    boolean isStatus() {
+        return subresource.equals("status");
+    }
+}

@@ -1,0 +1,151 @@
+package dev.portolan.api.kube.verb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The handler for the {@code scale} subresource, which exposes a replica count as an {@code autoscaling/v1} Scale.
+ */
+final class ScaleHandler {
+    private final OptimisticStore store;
+    private final UpdateHandler updateHandler;
+
+    ScaleHandler(OptimisticStore store, UpdateHandler updateHandler) {
+        this.store = store;
+        this.updateHandler = updateHandler;
+    }
+
+    ApiResponse.Buffered get(ResourceRequest resourceRequest) {
+        StoredObject object =
+                store.readForAttempt(resourceRequest.key(), 1).orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
+        return ApiResponse.json(200, scaleOf(resourceRequest, object.render()));
+    }
+
+    /**
+ * Updates the replica count.
+ * @param mutation a mutation of the Scale, not of its parent object
+ */
+    ApiResponse.Buffered update(ResourceRequest resourceRequest, ObjectMutation mutation) {
+        ServedKind.ScalePaths paths = resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+        UpdateHandler.Result result =
+                updateHandler.updateWithRetry(
+                        resourceRequest,
+                        current -> {
+                            ObjectNode scale = mutation.apply(scaleOf(resourceRequest, Document.copyOf(current)));
+                            JsonNode replicas = scale.path("spec").path("replicas");
+                            putAtPath(current, splitPath(paths.specReplicas()), parseReplicas(resourceRequest, replicas));
+                            String expectedVersion =
+                                    scale.path("metadata").path("resourceVersion").asText();
+                            current.withObject("/metadata").put("resourceVersion", expectedVersion);
+                            return current;
+                        });
+        return ApiResponse.json(200, scaleOf(resourceRequest, result.object().render()))
+                .withWarnings(result.warnings());
+    }
+
+    /**
+ * Handles a {@code PUT} of the Scale.
+ */
+    ApiResponse.Buffered replace(ResourceRequest resourceRequest) {
+        ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
+        return update(resourceRequest, current -> body);
+    }
+
+    private static int parseReplicas(ResourceRequest resourceRequest, JsonNode replicas) {
+        if (replicas.isMissingNode() || replicas.isNull()) {
+            return 0;
+        }
+        if (!replicas.isInt() || replicas.intValue() < 0) {
+            throw invalid(resourceRequest, replicas + ": must be a non-negative integer");
+        }
+        return replicas.intValue();
+    }
+
+    private static ApiException invalid(ResourceRequest resourceRequest, String message) {
+        return ApiErrors.invalid(
+                "autoscaling",
+                "Scale",
+                resourceRequest.name(),
+                List.of(StatusCause.invalid("spec.replicas", message)));
+    }
+
+    private static ObjectNode scaleOf(ResourceRequest resourceRequest, Document object) {
+        ServedKind.ScalePaths paths = resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+        ObjectNode scale = ResponseJson.newTypedObject("autoscaling/v1", "Scale");
+        ObjectNode metadata = (ObjectNode) scale.get("metadata");
+        for (String field :
+                List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp")) {
+            object.optionalText("metadata", field).ifPresent(value -> metadata.put(field, value));
+        }
+        JsonNode desired = object.at(splitPath(paths.specReplicas()));
+        scale.putObject("spec").put("replicas", desired.isMissingNode() ? 1 : desired.asInt());
+        ObjectNode status = scale.putObject("status");
+        status.put("replicas", object.at(splitPath(paths.statusReplicas())).asInt(0));
+        if (!paths.labelSelector().isEmpty()) {
+            status.put("selector", selectorText(object.at(splitPath(paths.labelSelector()))));
+        }
+        return scale;
+    }
+
+    /**
+ * Formats a label selector in the syntax of {@code kubectl -l}.
+ */
+    private static String selectorText(JsonNode selector) {
+        if (selector.isTextual()) {
+            return selector.asText();
+        }
+        Stream<String> labels =
+                selector.path("matchLabels").properties().stream()
+                        .map(entry -> entry.getKey() + "=" + entry.getValue().asText());
+        Stream<String> expressions =
+                selector.path("matchExpressions").valueStream().map(ScaleHandler::expressionText);
+        return Stream.concat(labels, expressions).collect(Collectors.joining(","));
+    }
+
+    private static String expressionText(JsonNode expression) {
+        String key = expression.path("key").asText();
+        String values =
+                expression
+                        .path("values")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .collect(Collectors.joining(","));
+        return switch (expression.path("operator").asText()) {
+            case "In" -> key + " in (" + values + ")";
+            case "NotIn" -> key + " notin (" + values + ")";
+            case "DoesNotExist" -> "!" + key;
+            default -> key;
+        };
+    }
+
+    private static String[] splitPath(String dotted) {
+        return Arrays.stream(dotted.split("\\."))
+                .filter(segment -> !segment.isEmpty())
+                .toArray(String[]::new);
+    }
+
+    private static void putAtPath(ObjectNode root, String[] path, int value) {
+        ObjectNode parent = root;
+        for (int i = 0; i < path.length - 1; i++) {
+            parent =
+                    parent.path(path[i]) instanceof ObjectNode child
+                            ? child
+                            : parent.putObject(path[i]);
+        }
+        parent.put(path[path.length - 1], value);
+    }
+}

@@ -1,0 +1,204 @@
+package dev.portolan.api.patch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.api.schema.Schema;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A schema-aware diff of two JSON values. Server-side apply uses it to find the fields that a write adds, modifies or removes.
+ */
+final class FieldDiffer {
+    private final FieldSet.Builder removed = new FieldSet.Builder();
+    private final FieldSet.Builder modified = new FieldSet.Builder();
+    private final FieldSet.Builder added = new FieldSet.Builder();
+
+    private FieldDiffer() {}
+
+    static FieldDiff compare(Schema schema, JsonNode before, JsonNode after) {
+        FieldDiffer differ = new FieldDiffer();
+        differ.visit(schema, before, after, List.of());
+        return new FieldDiff(
+                differ.removed.build(), differ.modified.build(), differ.added.build());
+    }
+
+    private void visit(
+            Schema schema,
+            @Nullable JsonNode before,
+            @Nullable JsonNode after,
+            List<PathElement> path) {
+        ValueShape left = ValueShape.of(schema).of(before);
+        ValueShape right = ValueShape.of(schema).of(after);
+        boolean isLeaf;
+        if (after == null) {
+            isLeaf = visit(left, before, null, path);
+        } else if (before == null || left.equals(right)) {
+            isLeaf = visit(right, before, after, path);
+        } else {
+            // The type has changed. Visit both shapes, to remove the old children and add the new
+            // ones.
+            visit(left, before, after, path);
+            isLeaf = visit(right, before, after, path);
+        }
+        if (!isLeaf && before == null) {
+            add(added, path);
+        } else if (!isLeaf && after == null) {
+            add(removed, path);
+        }
+    }
+
+    /**
+ * Compares two values, and returns true if they were treated as a leaf.
+ */
+    private boolean visit(
+            ValueShape shape,
+            @Nullable JsonNode before,
+            @Nullable JsonNode after,
+            List<PathElement> path) {
+        ObjectSchema map = shape.map();
+        ArraySchema list = shape.list();
+        if (map != null) {
+            boolean empty = hasNoFields(before) && hasNoFields(after);
+            if (!map.isAtomic() && !empty) {
+                compareFields(map, before, after, path);
+                return false;
+            }
+        } else if (!shape.scalar() && list != null) {
+            boolean empty = hasNoItems(before) && hasNoItems(after);
+            if (!list.isAtomic() && !empty) {
+                compareItems(list, before, after, path);
+                return false;
+            }
+        }
+        compareLeaf(before, after, path);
+        return true;
+    }
+
+    private void compareLeaf(@Nullable JsonNode before, @Nullable JsonNode after, List<PathElement> path) {
+        if (before == null) {
+            add(added, path);
+        } else if (after == null) {
+            add(removed, path);
+        } else if (!JsonEquality.equal(before, after)) {
+            add(modified, path);
+        }
+    }
+
+    private void compareFields(
+            ObjectSchema map,
+            @Nullable JsonNode before,
+            @Nullable JsonNode after,
+            List<PathElement> path) {
+        Set<String> names = new LinkedHashSet<>();
+        for (JsonNode side : presentValues(before, after)) {
+            if (side.isObject()) {
+                side.fieldNames().forEachRemaining(names::add);
+            }
+        }
+        for (String name : names) {
+            Schema schema = map.field(name).orElse(new Schema.Any(false));
+            JsonNode left = before == null ? null : before.get(name);
+            JsonNode right = after == null ? null : after.get(name);
+            visit(schema, left, right, FieldSetCollector.append(path, PathElement.field(name)));
+        }
+    }
+
+    private void compareItems(
+            ArraySchema list,
+            @Nullable JsonNode before,
+            @Nullable JsonNode after,
+            List<PathElement> path) {
+        Map<PathElement, List<JsonNode>> left = groupByKey(list, before);
+        Map<PathElement, List<JsonNode>> right = groupByKey(list, after);
+        Set<PathElement> elements = new LinkedHashSet<>(left.keySet());
+        elements.addAll(right.keySet());
+        for (PathElement element : elements) {
+            compareItemsWithSameKey(
+                    list.items(),
+                    left.getOrDefault(element, List.of()),
+                    right.getOrDefault(element, List.of()),
+                    FieldSetCollector.append(path, element));
+        }
+    }
+
+    private void compareItemsWithSameKey(
+            Schema schema, List<JsonNode> before, List<JsonNode> after, List<PathElement> path) {
+        if (before.size() <= 1 && after.size() <= 1) {
+            visit(schema, first(before), first(after), path);
+        } else if (before.size() > 1 && after.size() > 1) {
+            if (!sameItems(before, after)) {
+                add(modified, path);
+            }
+        } else if (before.size() > 1) {
+            if (!after.isEmpty()) {
+                visit(schema, null, first(after), path);
+            }
+            add(removed, path);
+        } else {
+            if (!before.isEmpty()) {
+                visit(schema, first(before), null, path);
+            }
+            add(added, path);
+        }
+    }
+
+    private static Map<PathElement, List<JsonNode>> groupByKey(
+            ArraySchema list, @Nullable JsonNode value) {
+        Map<PathElement, List<JsonNode>> items = new LinkedHashMap<>();
+        if (value != null && value.isArray()) {
+            for (JsonNode item : value) {
+                PathElement.item(list, item)
+                        .ifPresent(element ->
+                                items.computeIfAbsent(element, s -> new ArrayList<>()).add(item));
+            }
+        }
+        return items;
+    }
+
+    private static boolean sameItems(List<JsonNode> left, List<JsonNode> right) {
+        boolean same = left.size() == right.size();
+        for (int i = 0; same && i < left.size(); i++) {
+            same = JsonEquality.equal(left.get(i), right.get(i));
+        }
+        return same;
+    }
+
+    private static @Nullable JsonNode first(List<JsonNode> items) {
+        return items.isEmpty() ? null : items.getFirst();
+    }
+
+    private static List<JsonNode> presentValues(@Nullable JsonNode before, @Nullable JsonNode after) {
+        List<JsonNode> sides = new ArrayList<>();
+        if (before != null) {
+            sides.add(before);
+        }
+        if (after != null) {
+            sides.add(after);
+        }
+        return sides;
+    }
+
+    static boolean hasNoFields(@Nullable JsonNode value) {
+        return value == null || !value.isObject() || value.isEmpty();
+    }
+
+    static boolean hasNoItems(@Nullable JsonNode value) {
+        return value == null || !value.isArray() || value.isEmpty();
+    }
+
+    private static void add(FieldSet.Builder set, List<PathElement> path) {
+        if (!path.isEmpty()) {
+            set.add(path);
+        }
+    }
+}

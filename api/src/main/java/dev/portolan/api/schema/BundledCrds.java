@@ -1,0 +1,74 @@
+package dev.portolan.api.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import dev.portolan.api.schema.column.CrdColumnFunctions;
+import dev.portolan.model.resource.Document;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Loads the CustomResourceDefinitions in this module's {@code kinds} resource directory. They have two extensions: a column may name a {@code function} of {@link CrdColumnFunctions} instead of a JSONPath, and a schema may reference {@code shared.yaml} or a Kubernetes definition.
+ */
+final class BundledCrds {
+    private static final YAMLMapper YAML = new YAMLMapper();
+    private static final ObjectNode SHARED_DEFINITIONS = load("shared");
+    private static final Function<String, Schema> SHARED_SCHEMAS = SchemaReader.cachingResolver(SHARED_DEFINITIONS);
+
+    private BundledCrds() {}
+
+    /**
+ * Returns the kinds that the files define.
+ * @param names file names without the {@code .yaml} extension
+ */
+    static List<ServedKind> read(List<String> names) {
+        return names.stream().flatMap(name -> read(name).stream()).toList();
+    }
+
+    /**
+ * Returns the description of a shared definition, or an empty string.
+ */
+    static String description(String definition) {
+        return SHARED_DEFINITIONS.path(definition).path("description").asText();
+    }
+
+    private static List<ServedKind> read(String name) {
+        return CrdParser.parse(
+                Document.wrap(load(name)), BundledCrds::resolveSchema, CrdColumnFunctions::byName);
+    }
+
+    private static Schema resolveSchema(String definition) {
+        return SHARED_DEFINITIONS.has(definition)
+                ? SHARED_SCHEMAS.apply(definition)
+                : KubernetesSchemas.schema(definition);
+    }
+
+    /**
+ * Returns a copy of the JSON of a shared or Kubernetes definition.
+ */
+    static JsonNode rawDefinition(String definition) {
+        return SHARED_DEFINITIONS.has(definition)
+                ? SHARED_DEFINITIONS.required(definition).deepCopy()
+                : KubernetesSchemas.rawDefinition(definition);
+    }
+
+    /**
+ * Reads {@code kinds/NAME.yaml} into a tree that the caller may modify.
+ */
+    static ObjectNode load(String name) {
+        String file = "kinds/" + name + ".yaml";
+        try (InputStream in =
+                Objects.requireNonNull(BundledCrds.class.getResourceAsStream(file), file)) {
+            return (ObjectNode) YAML.readTree(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package dev.portolan.api.security;
+
+import com.nimbusds.jose.jwk.JWKSet;
+
+import dev.portolan.model.net.Pem;
+import dev.portolan.model.resource.Document;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Fetches an issuer's signing keys on its own thread (OpenID Connect Discovery 1.0): periodically,
+ * and on demand with a pause between fetches. While the issuer is unreachable the last keys stay in
+ * use.
+ */
+final class OidcKeyRefresher implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OidcKeyRefresher.class);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration MIN_FETCH_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_DOCUMENT_BYTES = 1 << 20;
+    private static final int MAX_WAITING_REQUESTS = 256;
+
+    private final String issuer;
+    private final HttpClient http;
+    private final BlockingQueue<Runnable> pendingCallbacks = new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS);
+    private final Thread thread = Thread.ofVirtual().name("oidc-keys").unstarted(this::run);
+    private volatile JWKSet keys = new JWKSet();
+
+    OidcKeyRefresher(OidcOptions options) {
+        issuer = options.issuerUrl().toString();
+        HttpClient.Builder builder =
+                HttpClient.newBuilder()
+                        .connectTimeout(FETCH_TIMEOUT)
+                        .followRedirects(HttpClient.Redirect.NORMAL);
+        options.caFile()
+                .ifPresent(file ->
+                        builder.sslContext(Pem.sslContextTrusting(file.toString(), PrivateFiles.read(file))));
+        http = builder.build();
+        thread.start();
+    }
+
+    JWKSet keys() {
+        return keys;
+    }
+
+    /**
+ * Requests a fetch and runs the callback after it, even if it fails. Returns false if too many callbacks are pending.
+ */
+    boolean refresh(Runnable callback) {
+        return pendingCallbacks.offer(callback);
+    }
+
+    private void run() {
+        List<Runnable> callbacks = new ArrayList<>();
+        try {
+            while (true) {
+                pendingCallbacks.drainTo(callbacks);
+                fetchKeys();
+                callbacks.forEach(Runnable::run);
+                callbacks.clear();
+                Thread.sleep(MIN_FETCH_INTERVAL);
+                Optional.ofNullable(pendingCallbacks.poll(REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS))
+                        .ifPresent(callbacks::add);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void fetchKeys() throws InterruptedException {
+        try {
+            Document discovery =
+                    Document.parse(
+                            get(
+                                    issuer.replaceFirst("/$", "")
+                                            + "/.well-known/openid-configuration"));
+            if (!discovery.text("issuer").equals(issuer)) {
+                throw new IOException(
+                        "the discovery document is for the issuer " + discovery.at("issuer"));
+            }
+            keys = JWKSet.parse(get(discovery.text("jwks_uri"))).toPublicJWKSet();
+        } catch (IOException | ParseException | RuntimeException e) {
+            LOG.warn("event=oidc_keys_not_fetched issuer={} reason=\"{}\"", issuer, e.toString());
+        }
+    }
+
+    private String get(String url) throws IOException, InterruptedException {
+        if (!url.startsWith("https://")) {
+            throw new IOException("'" + url + "' is not an https URL");
+        }
+        var pending =
+                http.sendAsync(
+                        HttpRequest.newBuilder(URI.create(url)).build(),
+                        HttpResponse.BodyHandlers.limiting(
+                                HttpResponse.BodyHandlers.ofString(), MAX_DOCUMENT_BYTES));
+        try {
+            HttpResponse<String> response =
+                    pending.get(FETCH_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            if (response.statusCode() != 200) {
+                throw new IOException(url + " returned status " + response.statusCode());
+            }
+            return response.body();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(url + ": " + e, e);
+        } finally {
+            pending.cancel(true);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        http.shutdownNow();
+    }
+}

@@ -1,0 +1,152 @@
+package dev.portolan.api.security;
+
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.GeneralName;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Authenticates a request by its bearer token or its TLS-verified client certificate. A token takes precedence. As in Kubernetes, a certificate's common name is the user and its organizations are the groups.
+ */
+public final class RequestAuthenticator {
+    /**
+ * The prefix of the URI subject alternative names of control nodes and agents.
+ */
+    private static final String INTERNAL_URI_PREFIX = "portolan://";
+
+    private final BearerTokens tokens;
+    private final Optional<OidcTokenVerifier> oidc;
+
+    public RequestAuthenticator(BearerTokens tokens) {
+        this(tokens, Optional.empty());
+    }
+
+    public RequestAuthenticator(BearerTokens tokens, Optional<OidcTokenVerifier> oidc) {
+        this.tokens = tokens;
+        this.oidc = oidc;
+    }
+
+    /**
+     * Returns a handler that holds back a request whose ID token names an unknown key until the
+     * issuer's keys have been fetched again. {@link #authenticate} therefore never waits.
+     */
+    public Handler<HttpServerRequest> withOidcKeyRefresh(Vertx vertx, Handler<HttpServerRequest> next) {
+        if (oidc.isEmpty()) {
+            return next;
+        }
+        return request -> {
+            Context context = vertx.getOrCreateContext();
+            Runnable resume =
+                    () ->
+                            context.runOnContext(_ -> {
+                                request.resume();
+                                if (!request.response().closed()) {
+                                    next.handle(request);
+                                }
+                            });
+            Optional<String> token =
+                    Optional.ofNullable(request.getHeader("authorization"))
+                            .flatMap(RequestAuthenticator::bearerToken);
+            if (token.isPresent() && oidc.get().refreshKeysIfUnknown(token.get(), resume)) {
+                request.pause();
+            } else {
+                next.handle(request);
+            }
+        };
+    }
+
+    /**
+ * Authenticates a request without blocking.
+ * @param authorization the value of the Authorization header
+ * @param peerCertificates supplies the verified client certificate chain, leaf first, or an empty list; called only if the header is absent
+ */
+    public AuthenticationResult authenticate(
+            Optional<String> authorization, Supplier<List<X509Certificate>> peerCertificates) {
+        if (authorization.isPresent()) {
+            return authenticateToken(authorization.get());
+        }
+        List<X509Certificate> chain = peerCertificates.get();
+        return chain.isEmpty() ? new AuthenticationResult.Anonymous() : authenticateCertificate(chain.getFirst());
+    }
+
+    private AuthenticationResult authenticateToken(String authorization) {
+        Optional<String> token = bearerToken(authorization);
+        if (token.isEmpty()) {
+            return new AuthenticationResult.Rejected("the Authorization header must be \"Bearer TOKEN\"");
+        }
+        return tokens.find(token.get())
+                .<AuthenticationResult>map(
+                        identity -> new AuthenticationResult.Authenticated(identity.withAuthenticatedGroup()))
+                .or(() -> oidc.flatMap(issuer -> issuer.authenticate(token.get())))
+                .orElseGet(() -> new AuthenticationResult.Rejected("the bearer token is not known"));
+    }
+
+    private static Optional<String> bearerToken(String authorization) {
+        String[] parts = authorization.trim().split("\\s+", 2);
+        return parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")
+                ? Optional.of(parts[1])
+                : Optional.empty();
+    }
+
+    private static AuthenticationResult authenticateCertificate(X509Certificate certificate) {
+        if (isNodeOrAgentCertificate(certificate)) {
+            return new AuthenticationResult.Rejected(
+                    "the client certificate is a control node's or an agent's, not a user's");
+        }
+        X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+        List<String> names = attributeValues(subject, BCStyle.CN);
+        if (names.isEmpty()) {
+            return new AuthenticationResult.Rejected("the client certificate has no common name");
+        }
+        return new AuthenticationResult.Authenticated(
+                new UserIdentity(names.getFirst(), attributeValues(subject, BCStyle.O)).withAuthenticatedGroup());
+    }
+
+    /**
+ * Returns true for certificates from {@link CertificateAuthority#issueNode} or {@link CertificateAuthority#issueAgent}.
+ */
+    private static boolean isNodeOrAgentCertificate(X509Certificate certificate) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return names != null
+                    && names.stream()
+                            .anyMatch(name ->
+                                    name.getFirst().equals(GeneralName.uniformResourceIdentifier)
+                                            && name.getLast() instanceof String uri
+                                            && uri.startsWith(INTERNAL_URI_PREFIX));
+        } catch (CertificateParsingException e) {
+            // Fail closed: a certificate with unreadable names is not accepted as a user's.
+            return true;
+        }
+    }
+
+    private static List<String> attributeValues(X500Name subject, ASN1ObjectIdentifier attribute) {
+        return Stream.of(subject.getRDNs(attribute))
+                .map(RDN::getFirst)
+                .map(pair -> plainText(pair.getValue()))
+                .toList();
+    }
+
+    /**
+ * Returns the raw attribute value, without distinguished name escaping.
+ */
+    private static String plainText(ASN1Encodable value) {
+        return value instanceof ASN1String text ? text.getString() : value.toString();
+    }
+}

@@ -1,0 +1,140 @@
+package dev.portolan.api;
+
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceList;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchListener;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * A store wrapper for tests that counts open watches and can inject failures. Wraps a new in-memory store by default.
+ */
+public final class InstrumentedStore implements ResourceStore, AutoCloseable {
+    private final ResourceStore delegate;
+    private final Runnable closer;
+    private volatile Consumer<List<Write>> beforeWrite = _ -> {};
+    private final AtomicInteger openWatches = new AtomicInteger();
+    private volatile StoreException.@Nullable Reason injectedFailure;
+
+    public InstrumentedStore() {
+        this(InMemoryStore.DEFAULT_HISTORY_LIMIT);
+    }
+
+    public InstrumentedStore(int historySize) {
+        this(new InMemoryStore(historySize));
+    }
+
+    private InstrumentedStore(InMemoryStore memory) {
+        this(memory, memory::close);
+    }
+
+    /**
+ * Wraps a store that the caller remains responsible for closing.
+ */
+    public InstrumentedStore(ResourceStore delegate) {
+        this(delegate, () -> {});
+    }
+
+    private InstrumentedStore(ResourceStore delegate, Runnable closer) {
+        this.delegate = delegate;
+        this.closer = closer;
+    }
+
+    public int openWatches() {
+        return openWatches.get();
+    }
+
+    /**
+ * Makes writes and linearizable reads fail until {@link #recover} is called.
+ */
+    public void failWith(StoreException.Reason reason) {
+        injectedFailure = reason;
+    }
+
+    /** Runs {@code rival} before each transaction, to provoke races. */
+    public void beforeWrite(Consumer<List<Write>> rival) {
+        beforeWrite = rival;
+    }
+
+    public void recover() {
+        injectedFailure = null;
+    }
+
+    private void throwIfFailing() {
+        StoreException.Reason reason = injectedFailure;
+        if (reason != null) {
+            throw new StoreException(reason, "injected store failure");
+        }
+    }
+
+    private void throwIfFailing(ReadConsistency level) {
+        if (level instanceof ReadConsistency.Linearizable) {
+            throwIfFailing();
+        }
+    }
+
+    @Override
+    public Revision revision() {
+        return delegate.revision();
+    }
+
+    @Override
+    public Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
+        throwIfFailing(level);
+        return delegate.get(key, level);
+    }
+
+    @Override
+    public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
+        throwIfFailing(level);
+        return delegate.list(type, namespace, level);
+    }
+
+    @Override
+    public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
+        return delegate.listAt(type, namespace, revision);
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return delegate.types();
+    }
+
+    @Override
+    public WriteOutcome write(List<Write> transaction) {
+        throwIfFailing();
+        beforeWrite.accept(transaction);
+        return delegate.write(transaction);
+    }
+
+    @Override
+    public Subscription watch(
+            List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
+        Subscription subscription = delegate.watch(types, namespace, from, listener);
+        openWatches.incrementAndGet();
+        return () -> {
+            openWatches.decrementAndGet();
+            subscription.close();
+        };
+    }
+
+    @Override
+    public void close() {
+        closer.run();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.portolan.api.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tests against a quota of eight CPUs. The workload runs three replicas of one CPU each, and another workload uses two CPUs.
+ */
+class QuotaGrowthCheckTest {
+    private static final KindRegistry KINDS = KindRegistry.federation();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                // old CPU request | new CPU request | new replica count | expected error
+                "1 | 2    | 3 | ''",
+                "1 | 2100m | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 6300m"
+                        + " asked for by the 3 running replicas",
+                "1 | 1    | 9 | ''",
+                "1 | 500m | 9 | ''"
+            })
+    void deniesRequestIncreaseThatPushesRunningReplicasOverQuota(
+            String oldCpu, String newCpu, int replicas, String expectedError) {
+        Map<ResourceType, List<Document>> storedObjects =
+                Map.of(
+                        ResourceType.PLACEMENT_QUOTAS,
+                        List.of(
+                                Document.parse(
+                                        """
+                                        {"metadata": {"name": "team", "namespace": "shop"},
+                                         "spec": {"hard": {"requests.cpu": "8"}}}
+                                        """)),
+                        ResourceType.PLACEMENTS,
+                        List.of(placement("web", 3), placement("other", 2)));
+        AdmissionCheck.Input input =
+                new AdmissionCheck.Input(
+                        KINDS.byType(ResourceType.DEPLOYMENTS).orElseThrow(),
+                        deployment(newCpu, replicas),
+                        Optional.of(deployment(oldCpu, 3)),
+                        (type, namespace) -> storedObjects.getOrDefault(type, List.of()));
+
+        assertThat(new QuotaGrowthCheck().review(input).causes())
+                .extracting(StatusCause::message)
+                .containsExactlyElementsOf(
+                        expectedError.isEmpty() ? List.of() : List.of("Forbidden: " + expectedError));
+    }
+
+    private static Document deployment(String cpu, int replicas) {
+        return Document.parse(
+                """
+                {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop"},
+                 "spec": {"replicas": %d, "template": {"spec": {"containers": [
+                   {"name": "server", "resources": {"requests": {"cpu": "%s"}}}]}}}}
+                """
+                        .formatted(replicas, cpu));
+    }
+
+    private static Document placement(String name, int replicas) {
+        return Document.parse(
+                """
+                {"metadata": {"name": "%1$s-deployment", "namespace": "shop"},
+                 "spec": {"workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "%1$s"},
+                          "request": {"cpu": "1", "pods": "1"},
+                          "clusters": [{"cluster": "fra", "replicas": %2$d}]}}
+                """
+                        .formatted(name, replicas));
+    }
+}

@@ -1,0 +1,27 @@
+package dev.portolan.api.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Checks that the gRPC APIs stay compatible with clients built against the last release.
+ */
+final class GrpcContractTest {
+    @Test
+    void isBackwardCompatibleWithLastRelease() throws IOException {
+        List<String> released;
+        try (InputStream in = GrpcContractTest.class.getResourceAsStream("released-protocol.txt")) {
+            released = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+        assertThat(released).hasSizeGreaterThan(100);
+        assertThat(GrpcContract.lines())
+                .as("fields, enum values and methods may be added, but not changed or removed")
+                .containsAll(released);
+    }
+}

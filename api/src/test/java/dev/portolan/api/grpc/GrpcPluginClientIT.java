@@ -1,0 +1,128 @@
+package dev.portolan.api.grpc;
+
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.api.plugin.v1.JudgeResponse;
+import dev.portolan.api.plugin.v1.Judgement;
+import dev.portolan.api.plugin.v1.PlacementPluginGrpcService;
+import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.placement.PluginResponse;
+import dev.portolan.model.resource.Document;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.grpc.server.GrpcServer;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tests the plugin client against a gRPC plugin that prefers clusters labelled {@code liked}, rejects the cluster {@code bad}, and never responds for a workload named {@code mute}.
+ */
+final class GrpcPluginClientIT {
+    private static final Document WEB =
+            Document.parse("{\"kind\": \"Deployment\", \"metadata\": {\"name\": \"web\"}}");
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+    private final Vertx vertx = Vertx.vertx();
+    private final GrpcPluginClient pluginClient = new GrpcPluginClient();
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws Exception {
+        GrpcServer service = GrpcServer.server(vertx);
+        service.callHandler(
+                PlacementPluginGrpcService.Judge,
+                call ->
+                        call.handler(request -> {
+                            if (request.getManifest().contains("mute")) {
+                                return;
+                            }
+                            JudgeResponse.Builder response = JudgeResponse.newBuilder();
+                            request.getClustersList()
+                                    .forEach(cluster ->
+                                            response.addClusters(
+                                                    Judgement.newBuilder()
+                                                            .setCluster(cluster.getName())
+                                                            .setScore(
+                                                                    cluster.containsLabels("liked")
+                                                                            ? 90
+                                                                            : 0)
+                                                            .setRefusal(
+                                                                    cluster.getName().equals("bad")
+                                                                            ? "it leaks"
+                                                                            : "")));
+                            call.response().end(response.build());
+                        }));
+        server =
+                vertx.createHttpServer()
+                        .requestHandler(service)
+                        .listen(0, "127.0.0.1")
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .get(10, TimeUnit.SECONDS);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        pluginClient.close();
+        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void discardsResponseWithTooManyEntries() {
+        var plugin =
+                new PlacementPlugin(
+                        "taste",
+                        new PlacementPlugin.Spec(
+                                "127.0.0.1:" + server.actualPort(),
+                                Optional.empty(),
+                                Duration.ofSeconds(10)));
+
+        PluginResponse response =
+                pluginClient.call(plugin, WEB, Collections.nCopies(2001, aCluster("fra").build()), NOW);
+
+        assertThat(response.clusters()).isEmpty();
+        assertThat(response.fault()).contains("2001 entries");
+    }
+
+    @Test
+    void returnsScoresAndRejections() {
+        PluginResponse response = callPlugin(WEB, server.actualPort());
+
+        assertThat(response.fault()).isEmpty();
+        assertThat(response.clusters())
+                .extracting(result -> result.cluster() + " " + result.score() + " " + result.refusal())
+                .containsExactly("fra 90.0 ", "bad 0.0 it leaks");
+    }
+
+    @Test
+    void reportsTimeoutAndConnectionFailure() {
+        Document unanswered = WEB.edit(root -> root.withObject("/metadata").put("name", "mute"));
+        assertThat(callPlugin(unanswered, server.actualPort()).fault()).isEqualTo("no response within PT0.5S");
+        assertThat(callPlugin(WEB, 1).fault()).contains("Connection refused");
+    }
+
+    private PluginResponse callPlugin(Document manifest, int port) {
+        return pluginClient.call(
+                new PlacementPlugin(
+                        "taste",
+                        new PlacementPlugin.Spec(
+                                "127.0.0.1:" + port,
+                                Optional.empty(),
+                                Duration.ofMillis(manifest.name().equals("mute") ? 500 : 10_000))),
+                manifest,
+                List.of(aCluster("fra").withLabel("liked", "yes").build(), aCluster("bad").build()),
+                NOW);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.portolan.api.kube;
+
+import dev.portolan.api.InProcessApi;
+import dev.portolan.api.InstrumentedStore;
+import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.resource.Document;
+
+import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * A test client that calls {@link KubernetesApi} directly, over an in-memory store that contains the namespace {@code default}. The caller is an administrator unless a test names another.
+ */
+final class InProcessApiClient {
+    static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
+
+    private final InstrumentedStore store = new InstrumentedStore();
+    private final KubernetesApi api;
+
+    InProcessApiClient() {
+        this(false);
+    }
+
+    InProcessApiClient(boolean collectsGarbage) {
+        api = InProcessApi.over(store, NOW, collectsGarbage);
+    }
+
+    InstrumentedStore store() {
+        return store;
+    }
+
+    /**
+ * A complete response, with accessors for assertions.
+ */
+    record Response(ApiResponse.Buffered buffered) {
+        int code() {
+            return buffered.code();
+        }
+
+        Document json() {
+            return Document.parse(buffered.body());
+        }
+
+        String text(String... path) {
+            return json().text(path);
+        }
+
+        List<String> warnings() {
+            return buffered.headers().stream()
+                    .filter(header -> header.name().equals("Warning"))
+                    .map(ApiResponse.Header::value)
+                    .toList();
+        }
+    }
+
+    Response get(String path) {
+        return call("GET", path, "", "");
+    }
+
+    Response post(String path, String json) {
+        return call("POST", path, "application/json", json);
+    }
+
+    Response put(String path, String json) {
+        return call("PUT", path, "application/json", json);
+    }
+
+    Response mergePatch(String path, String json) {
+        return call("PATCH", path, "application/merge-patch+json", json);
+    }
+
+    Response delete(String path, String json) {
+        return call("DELETE", path, "application/json", json);
+    }
+
+    InProcessApiClient withDefaultRoles() {
+        new SystemObjectInitializer(store, InstantSource.fixed(NOW), new Random(9))
+                .ensureRoles(KindRegistry.federation());
+        return this;
+    }
+
+    /** Sends JSON, or a merge patch, as a user without groups; {@code root} is an administrator. */
+    Response callAs(String user, String method, String path, String json) {
+        return call(
+                user.equals("root") ? UserIdentity.administrator(user) : new UserIdentity(user, List.of()),
+                method,
+                path,
+                method.equals("PATCH") ? "application/merge-patch+json" : "application/json",
+                json);
+    }
+
+    Response call(String method, String pathAndQuery, String contentType, String body) {
+        return call(UserIdentity.administrator("operator"), method, pathAndQuery, contentType, body);
+    }
+
+    Response call(
+            UserIdentity caller, String method, String pathAndQuery, String contentType, String body) {
+        String[] parts = pathAndQuery.split("\\?", 2);
+        ApiRequest request =
+                new ApiRequest(
+                        method,
+                        parts[0],
+                        parts.length > 1 ? parseQuery(parts[1]) : Map.of(),
+                        "",
+                        contentType,
+                        "test/1",
+                        body.getBytes(StandardCharsets.UTF_8),
+                        caller);
+        return switch (api.handle(request)) {
+            case ApiResponse.Buffered buffered -> new Response(buffered);
+            case ApiResponse.Chunked list -> {
+                var text = new ByteArrayOutputStream();
+                list.chunks().forEachRemaining(text::writeBytes);
+                yield new Response(new ApiResponse.Buffered(200, list.headers(), text.toByteArray()));
+            }
+            case ApiResponse.Stream ignored -> throw new AssertionError("expected a complete response, but got a watch stream");
+        };
+    }
+
+    private static Map<String, List<String>> parseQuery(String text) {
+        Map<String, List<String>> query = new LinkedHashMap<>();
+        for (String pair : text.split("&")) {
+            String[] parts = pair.split("=", 2);
+            query.computeIfAbsent(parts[0], key -> new ArrayList<>())
+                    .add(URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+        }
+        return query;
+    }
+}

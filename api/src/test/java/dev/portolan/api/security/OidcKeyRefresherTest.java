@@ -1,0 +1,37 @@
+package dev.portolan.api.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+class OidcKeyRefresherTest {
+    @Test
+    void boundsRequestsWaitingForUnresponsiveIssuer() throws IOException {
+        try (var issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var refresher =
+                        new OidcKeyRefresher(
+                                new OidcOptions(
+                                        URI.create("https://127.0.0.1:" + issuer.getLocalPort()),
+                                        "portolan",
+                                        Optional.empty(),
+                                        "sub",
+                                        "",
+                                        Optional.empty(),
+                                        "",
+                                        Map.of(),
+                                        List.of("RS256")));
+                var _ = issuer.accept()) {
+            assertThat(IntStream.range(0, 1000).filter(_ -> refresher.refresh(() -> {})).count())
+                    .isEqualTo(256);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.benchmarks;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Json;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The results of one suite, which can be formatted for a terminal or as a JSON result file.
+ */
+public record BenchmarkReport(String area, Instant startedAt, Machine machine, boolean quick, List<ResultRow> rows) {
+    public BenchmarkReport {
+        rows = List.copyOf(rows);
+    }
+
+    /**
+ * The environment of a run. The component names are keys in the result file.
+ */
+    public record Machine(
+            int cores, long memoryMebibytes, String cpu, String os, String jdk, String commit) {}
+
+    public boolean missesAnyGoal() {
+        return rows.stream().anyMatch(row -> !row.meetsGoal());
+    }
+
+    /**
+ * Formats one line per row: label, measured value, goal, peer's result, and {@code ok} or {@code short}.
+ */
+    public String toText() {
+        int width = rows.stream().mapToInt(row -> row.label().length()).max().orElse(0);
+        StringBuilder text = new StringBuilder();
+        for (ResultRow row : rows) {
+            text.append(row.label())
+                    .append(" ".repeat(width - row.label().length()))
+                    .append("  ")
+                    .append(
+                            String.format(
+                                    Locale.ROOT,
+                                    "%12s  goal %-14s  peer %-16s  %s%n",
+                                    formatNumber(row.measured()) + " " + row.unit(),
+                                    formatGoal(row),
+                                    row.peer().orElse("-"),
+                                    row.meetsGoal() ? "ok" : "short"));
+        }
+        return text.toString();
+    }
+
+    public String toJson() {
+        ObjectNode root = Json.mapper().createObjectNode();
+        root.put("area", area).put("at", startedAt.toString()).put("quick", quick);
+        root.set("machine", Json.tree(machine));
+        ArrayNode list = root.putArray("rows");
+        for (ResultRow row : rows) {
+            list.addObject()
+                    .put("what", row.label())
+                    .put("reached", row.measured())
+                    .put("unit", row.unit())
+                    .put("goal", formatGoal(row))
+                    .put("peer", row.peer().orElse(""))
+                    .put("verdict", row.meetsGoal() ? "ok" : "short");
+        }
+        return root.toPrettyString() + "\n";
+    }
+
+    private static String formatGoal(ResultRow row) {
+        return switch (row.goal()) {
+            case ResultRow.Goal.AtMost atMost -> "≤ " + formatNumber(atMost.bound()) + " " + row.unit();
+            case ResultRow.Goal.AtLeast atLeast -> "≥ " + formatNumber(atLeast.bound()) + " " + row.unit();
+        };
+    }
+
+    private static String formatNumber(double value) {
+        return value >= 100
+                ? String.format(Locale.ROOT, "%,.0f", value)
+                : String.format(Locale.ROOT, "%.3g", value).replaceAll("\\.?0+$", "");
+    }
+}

@@ -1,0 +1,25 @@
+package dev.portolan.benchmarks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * A temporary directory for one measurement. Closing deletes it recursively.
+ */
+public record ScratchDirectory(Path path) implements AutoCloseable {
+    public static ScratchDirectory create(String prefix) throws IOException {
+        return new ScratchDirectory(Files.createTempDirectory(prefix));
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Stream<Path> files = Files.walk(path)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.portolan.benchmarks.control;
+
+import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.control.kv.StatusResponse;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A cluster of {@link KeyValueNodeMain} child processes, with the garbage collector that {@code ./portolan} would choose.
+ */
+final class PortolanKeyValueCluster implements KeyValueCluster {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+ * The launcher's default. It selects the serial collector below 2 GB, and G1 otherwise.
+ */
+    private static final String DEFAULT_HEAP = "1g";
+
+    private static final List<String> SMALL_HEAP_GC_OPTIONS = List.of("-XX:+UseSerialGC");
+    private static final List<String> LARGE_HEAP_GC_OPTIONS =
+            List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
+
+    private final Path directory;
+    private final String maxHeap;
+    private final List<Integer> clientPorts;
+    private final List<String> peers;
+
+    /**
+ * The running nodes, by client port.
+ */
+    private final Map<Integer, ChildProcess> processes = new TreeMap<>();
+
+    private PortolanKeyValueCluster(Path directory, String maxHeap, List<Integer> clientPorts, List<String> peers) {
+        this.directory = directory;
+        this.maxHeap = maxHeap;
+        this.clientPorts = clientPorts;
+        this.peers = peers;
+    }
+
+    /**
+ * Starts all nodes.
+ * @param maxHeap the {@code -Xmx} value of each process
+ */
+    static PortolanKeyValueCluster start(int nodes, String maxHeap, Path directory) throws IOException {
+        PortolanKeyValueCluster started = prepare(nodes, maxHeap, directory);
+        started.start();
+        return started;
+    }
+
+    /**
+ * Chooses ports and creates the certificate authority, without starting any node.
+ */
+    static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory) throws IOException {
+        List<Integer> ports = BenchmarkPorts.findFree(nodes);
+        PortolanKeyValueCluster prepared =
+                new PortolanKeyValueCluster(
+                        directory,
+                        maxHeap,
+                        BenchmarkPorts.findFree(nodes),
+                        IntStream.range(0, nodes)
+                                .mapToObj(i -> "node-" + i + "=127.0.0.1:" + ports.get(i))
+                                .toList());
+        var _ = KeyValueNodeMain.openCertificateAuthority(directory.resolve("pki"));
+        return prepared;
+    }
+
+    @Override
+    public String name() {
+        return "portolan";
+    }
+
+    @Override
+    public int awaitLeaderPort() {
+        return BenchmarkPoller.until(
+                TIMEOUT,
+                "a Portolan leader",
+                () -> {
+                    processes.values().forEach(ChildProcess::requireAlive);
+                    return processes.keySet().stream().filter(PortolanKeyValueCluster::isLeader).findFirst();
+                });
+    }
+
+    /**
+ * Kills all nodes and restarts them from their data directories.
+ */
+    void restart() {
+        close();
+        start();
+    }
+
+    List<Integer> clientPorts() {
+        return clientPorts;
+    }
+
+    /**
+ * Kills one node with SIGKILL.
+ */
+    void kill(int clientPort) {
+        ChildProcess process = processes.remove(clientPort);
+        if (process != null) {
+            process.close();
+        }
+    }
+
+    /**
+ * Starts one node from its data directory, and waits until it responds.
+ */
+    void startNode(int clientPort) {
+        start(clientPorts.indexOf(clientPort));
+        try (KeyValueClient client = KeyValueClient.connect(clientPort, 1)) {
+            var _ = BenchmarkPoller.until(TIMEOUT, "node " + clientPort, () -> client.status(false));
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.values().forEach(ChildProcess::close);
+        processes.clear();
+    }
+
+    private void start() {
+        IntStream.range(0, clientPorts.size()).forEach(this::start);
+    }
+
+    private void start(int i) {
+        List<String> options = new ArrayList<>(maxHeap.equals(DEFAULT_HEAP) ? SMALL_HEAP_GC_OPTIONS : LARGE_HEAP_GC_OPTIONS);
+        options.add("-Xmx" + maxHeap);
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                clientPorts.get(i).toString(),
+                                directory.resolve("node-" + i).toString(),
+                                "node-" + i));
+        arguments.addAll(peers);
+        List<String> command = ChildProcess.javaCommand(options, KeyValueNodeMain.class, arguments);
+        processes.put(clientPorts.get(i), ChildProcess.start("portolan-" + i, command, directory));
+    }
+
+    private static boolean isLeader(int port) {
+        try (KeyValueClient client = KeyValueClient.connect(port, 1)) {
+            return client.status(false).map(StatusResponse::getLeading).orElse(false);
+        }
+    }
+}

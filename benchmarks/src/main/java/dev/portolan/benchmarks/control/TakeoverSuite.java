@@ -1,0 +1,87 @@
+package dev.portolan.benchmarks.control;
+
+import com.google.protobuf.ByteString;
+
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The suite {@code portolan bench takeover}: the time until a three-node cluster with default settings accepts writes, after bootstrap and after its leader is killed.
+ */
+public final class TakeoverSuite implements BenchmarkSuite {
+    private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));
+    private static final Duration PAUSE_BETWEEN_KILLS = Duration.ofMillis(500);
+
+    @Override
+    public String name() {
+        return "takeover";
+    }
+
+    @Override
+    public List<ResultRow> run(boolean quick) throws Exception {
+        try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-takeover")) {
+            return measure(directory.path(), quick);
+        }
+    }
+
+    private static List<ResultRow> measure(Path directory, boolean quick)
+            throws IOException, InterruptedException {
+        int starts = quick ? 1 : 9;
+        int kills = quick ? 5 : 40;
+        ClusterBootstrapBenchmark.createClassArchive();
+        List<Double> startupSeconds = new ArrayList<>();
+        for (int i = 0; i < starts; i++) {
+            startupSeconds.add(
+                    ClusterBootstrapBenchmark.measure(Files.createDirectory(directory.resolve("daemons-" + i))));
+        }
+        Collections.sort(startupSeconds);
+        try (PortolanKeyValueCluster nodes = PortolanKeyValueCluster.start(3, "1g", directory)) {
+            write(nodes.awaitLeaderPort());
+            List<Double> failoverSeconds = new ArrayList<>();
+            for (int i = 0; i < kills; i++) {
+                int leader = nodes.awaitLeaderPort();
+                nodes.kill(leader);
+                long killedAtNanos = System.nanoTime();
+                write(nodes.awaitLeaderPort());
+                failoverSeconds.add(secondsSince(killedAtNanos));
+                nodes.startNode(leader);
+                Thread.sleep(PAUSE_BETWEEN_KILLS);
+            }
+            Collections.sort(failoverSeconds);
+            return List.of(
+                    ResultRow.of(
+                            "three daemons that begin, from the start of the last to a write by its"
+                                    + " API,"
+                                    + " median of %d (longest %.2f s)"
+                                            .formatted(starts, startupSeconds.getLast()),
+                            startupSeconds.get(starts / 2),
+                            "s",
+                            new ResultRow.Goal.AtMost(5)),
+                    ResultRow.of(
+                            "kill -9 of the leader to the next write, p99 of %d (median %.2f s)"
+                                    .formatted(kills, failoverSeconds.get(kills / 2)),
+                            failoverSeconds.get((int) Math.ceil(0.99 * (kills - 1))),
+                            "s",
+                            new ResultRow.Goal.AtMost(3)));
+        }
+    }
+
+    private static void write(int port) {
+        try (KeyValueClient client = KeyValueClient.connect(port, 1)) {
+            client.put(0, "takeover", VALUE);
+        }
+    }
+
+    private static double secondsSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+}

@@ -1,0 +1,166 @@
+package dev.portolan.benchmarks.dns;
+
+import dev.portolan.benchmarks.LoadGenerator;
+import dev.portolan.benchmarks.ResultRow;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * A benchmark of a saturated single-core DNS server with and without {@link EndpointChurn}. It measures the loss of throughput, and the delay until a change appears in responses.
+ */
+final class EndpointChurnBenchmark {
+    private static final String COREFILE =
+            """
+            clusterset.local:%1$d {
+                bind 127.0.0.1
+                portolan clusterset.local
+            }
+            """;
+
+    private static final double GOAL_P99_MILLIS = 100;
+    private static final double GOAL_THROUGHPUT_RATIO = 0.9;
+    private static final int TIMEOUT_MILLIS = 500;
+
+    private EndpointChurnBenchmark() {}
+
+    static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
+        UdpLoadGenerator generator = new UdpLoadGenerator();
+        Duration duration = Duration.ofSeconds(quick ? 3 : 6);
+        int rounds = quick ? 3 : 7;
+        List<RoundResult> withoutChurn = new ArrayList<>();
+        List<RoundResult> withChurn = new ArrayList<>();
+        List<Long> lags = new ArrayList<>();
+        try (DnsServerProcess server =
+                        DnsServerProcess.startPortolan(
+                                "changing", COREFILE, directory, BenchmarkDnsMain.CHURN_ARGUMENT);
+                ExecutorService probeExecutor = Executors.newSingleThreadExecutor()) {
+            DnsServerProcess.pinLoadGenerator();
+            Path churnFile = directory.resolve("changing.Corefile" + BenchmarkDnsMain.CHURN_FILE_SUFFIX);
+            Duration warmUp = Duration.ofSeconds(quick ? 10 : 20);
+            var _ = generator.run(server.ports().plain(), warmUp);
+            Files.createFile(churnFile);
+            var _ = generator.run(server.ports().plain(), warmUp);
+            Files.delete(churnFile);
+            for (int round = 0; round < rounds; round++) {
+                withoutChurn.add(runRound(generator, server, duration));
+                Files.createFile(churnFile);
+                Future<List<Long>> roundLags =
+                        probeExecutor.submit(() -> probeLagNanos(server.ports().plain(), duration));
+                withChurn.add(runRound(generator, server, duration));
+                lags.addAll(roundLags.get());
+                Files.delete(churnFile);
+            }
+        } finally {
+            DnsServerProcess.unpinLoadGenerator();
+        }
+        lags.sort(null);
+        String changes = "%,d changes/s".formatted(EndpointChurn.PER_SECOND);
+        return List.of(
+                new ResultRow(
+                        "change committed to change answered under full load, p99, " + changes,
+                        new LoadGenerator.Result(0, lags).quantileMillis(0.99),
+                        "ms",
+                        new ResultRow.Goal.AtMost(GOAL_P99_MILLIS),
+                        Optional.empty()),
+                new ResultRow(
+                        "answers that are left of those without changes, " + changes,
+                        median(withChurn, RoundResult::perSecond) / median(withoutChurn, RoundResult::perSecond),
+                        "x",
+                        new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO),
+                        Optional.of("without" + describe(withoutChurn) + "; with" + describe(withChurn))));
+    }
+
+    /**
+ * The result of one round.
+ * @param cpuMicros the CPU time per response, including the time spent on changes
+ */
+    private record RoundResult(double perSecond, double cpuMicros) {}
+
+    private static RoundResult runRound(UdpLoadGenerator generator, DnsServerProcess server, Duration duration)
+            throws IOException {
+        Duration before = server.process().cpuTime();
+        long responses = generator.run(server.ports().plain(), duration);
+        double cpuMicros = server.process().cpuTime().minus(before).toNanos() / 1e3;
+        return new RoundResult(responses * 1e9 / duration.toNanos(), cpuMicros / responses);
+    }
+
+    private static String describe(List<RoundResult> results) {
+        return String.format(
+                Locale.ROOT,
+                " %,.0f/s at %.2f µs",
+                median(results, RoundResult::perSecond),
+                median(results, RoundResult::cpuMicros));
+    }
+
+    private static double median(List<RoundResult> results, ToDoubleFunction<RoundResult> metric) {
+        return results.stream()
+                .mapToDouble(metric)
+                .sorted()
+                .skip(results.size() / 2)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+ * Polls the probe service, and returns the age of each change when it first appears.
+ */
+    private static List<Long> probeLagNanos(int port, Duration duration)
+            throws IOException, InterruptedException {
+        List<Long> lags = new ArrayList<>();
+        byte[] query = SyntheticServices.query(1, EndpointChurn.PROBE_SERVICE, SyntheticServices.TYPE_A);
+        DatagramPacket response = new DatagramPacket(new byte[1232], 1232);
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(InetAddress.getLoopbackAddress(), port);
+            byte[] last = new byte[0];
+            long end = System.nanoTime() + duration.toNanos();
+            while (System.nanoTime() < end) {
+                Thread.sleep(1); // Keep the probe from adding load.
+                socket.send(new DatagramPacket(query, query.length));
+                try {
+                    socket.receive(response);
+                } catch (SocketTimeoutException e) {
+                    continue; // Dropped under load; the next response includes the delay.
+                }
+                byte[] address = timestampAddress(response);
+                if (!Arrays.equals(address, last)) {
+                    if (last.length > 0) {
+                        lags.add(EndpointChurn.ageNanos(address).orElseThrow());
+                    }
+                    last = address;
+                }
+            }
+        }
+        return lags;
+    }
+
+    /**
+ * Returns the address that encodes a timestamp, or an empty array before the first change. Each A record takes 16 bytes.
+ */
+    private static byte[] timestampAddress(DatagramPacket response) {
+        byte[] data = response.getData();
+        for (int end = response.getLength(); end >= 16; end -= 16) {
+            byte[] address = Arrays.copyOfRange(data, end - 4, end);
+            if (EndpointChurn.ageNanos(address).isPresent()) {
+                return address;
+            }
+        }
+        return new byte[0];
+    }
+}

@@ -1,0 +1,73 @@
+package dev.portolan.benchmarks.dns;
+
+import dev.portolan.benchmarks.ResultRow;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A comparison of UDP throughput with an echo server in C, which shows the limit that the kernel sets. The echo server is compiled locally.
+ */
+final class UdpEchoComparison {
+    private static final Logger log = LoggerFactory.getLogger(UdpEchoComparison.class);
+    private static final double GOAL_RATIO = 0.85;
+
+    private UdpEchoComparison() {}
+
+    /**
+ * Compiles and starts the echo server. Logs a warning and returns empty if there is no C compiler.
+ */
+    static Optional<DnsServerProcess> start(Path directory) throws IOException {
+        Path source = directory.resolve("echo.c");
+        try (InputStream in = UdpEchoComparison.class.getResourceAsStream("echo.c")) {
+            Files.write(source, Objects.requireNonNull(in, "echo.c").readAllBytes());
+        }
+        Path program = directory.resolve("echo");
+        Path compilerOutput = directory.resolve("cc.out");
+        try {
+            Process compiler =
+                    new ProcessBuilder("cc", "-O2", "-o", program.toString(), source.toString())
+                            .redirectErrorStream(true)
+                            .redirectOutput(compilerOutput.toFile())
+                            .start();
+            if (compiler.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("echo.c: " + Files.readString(compilerOutput));
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "skipping the C echo comparison because there is no C compiler: apt-get install gcc ({})",
+                    e.toString());
+            return Optional.empty();
+        }
+        var ports = DnsServerProcess.ListenPorts.findFree();
+        return Optional.of(
+                DnsServerProcess.start(
+                        "C echo",
+                        ports,
+                        List.of(program.toString(), Integer.toString(ports.plain())),
+                        directory));
+    }
+
+    /**
+ * Compares the throughput. Portolan's UDP path must already be warm.
+ */
+    static ResultRow measure(DnsServerProcess portolan, DnsServerProcess echo, boolean quick) throws IOException {
+        RoundTiming timing = RoundTiming.of(quick);
+        var generator = new UdpLoadGenerator();
+        return InterleavedRounds.run(
+                        timing.rounds(),
+                        timing.roundDuration(),
+                        (server, duration) -> generator.run(server.ports().plain(), duration),
+                        portolan,
+                        echo)
+                .throughputRow("UDP, names from a file, as a share of ", portolan, echo, GOAL_RATIO);
+    }
+}

@@ -1,0 +1,71 @@
+package dev.portolan.benchmarks.dns;
+
+import dev.portolan.benchmarks.ResultRow;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A comparison of UDP throughput with NSD, Knot and BIND. The servers are pinned to one core and the load generator to another.
+ */
+final class UdpThroughputComparison {
+    private static final double GOAL_CPU_MICROS = 6;
+
+    /**
+ * The CPU time per query of CoreDNS 1.14.7 with {@code errors cache loadbalance file}, measured earlier on a comparable machine.
+ */
+    private static final double COREDNS_CPU_MICROS = 44;
+
+    private UdpThroughputComparison() {}
+
+    static List<ResultRow> measure(ComparedDnsServers servers, boolean quick) throws IOException {
+        var generator = new UdpLoadGenerator();
+        InterleavedRounds.Load load = (server, duration) -> generator.run(server.ports().plain(), duration);
+        DnsServerProcess file = servers.file();
+        DnsServerProcess chain = servers.chain();
+        DnsServerProcess kubernetes = servers.kubernetes();
+        for (DnsServerProcess portolan : List.of(file, chain, kubernetes)) {
+            var _ = load.run(portolan, Duration.ofSeconds(quick ? 4 : 20));
+        }
+        InterleavedRounds rounds =
+                InterleavedRounds.run(
+                        quick ? 3 : 7,
+                        Duration.ofSeconds(quick ? 1 : 3),
+                        load,
+                        servers.nsd(),
+                        servers.knot(),
+                        servers.bind(),
+                        file,
+                        chain,
+                        kubernetes);
+        String label =
+                "UDP, %,d names from a file, as a multiple of ".formatted(SyntheticServices.SERVICES);
+        String pluginChain = "errors cache prometheus loadbalance portolan";
+        return List.of(
+                rounds.throughputRow(label, file, servers.nsd(), 1.25),
+                rounds.throughputRow(label, file, servers.knot(), 1.25),
+                rounds.throughputRow(label, file, servers.bind(), 2),
+                new ResultRow(
+                        "processor time for each of these queries",
+                        rounds.cpuMicros(file),
+                        "µs",
+                        new ResultRow.Goal.AtMost(GOAL_CPU_MICROS),
+                        Optional.of(rounds.describe(servers.nsd()))),
+                rounds.throughputRow("UDP, " + pluginChain + ", as a multiple of ", chain, servers.nsd(), 1),
+                compareWithCoreDns("the same chain", rounds.cpuMicros(chain)),
+                compareWithCoreDns("the same with kubernetes for portolan", rounds.cpuMicros(kubernetes)));
+    }
+
+    private static ResultRow compareWithCoreDns(String label, double cpuMicros) {
+        return new ResultRow(
+                "processor time for a query, " + label,
+                cpuMicros,
+                "µs",
+                new ResultRow.Goal.AtMost(COREDNS_CPU_MICROS / 5),
+                Optional.of(
+                        "CoreDNS %.0f µs, measured earlier on such a machine"
+                                .formatted(COREDNS_CPU_MICROS)));
+    }
+}

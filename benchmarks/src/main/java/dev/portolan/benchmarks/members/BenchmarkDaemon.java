@@ -1,0 +1,61 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.Kubeconfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A control node with default settings in a child process, and a client for its API.
+ */
+record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoCloseable {
+    /** Returns once the API serves. The working directory must be a built checkout. */
+    static BenchmarkDaemon start(Path directory) throws IOException {
+        var launcher = new DaemonLauncher(directory, "bench");
+        ChildProcess process = launcher.start(BenchmarkPorts.findFree(1).getFirst(), 0, "");
+        Path kubeconfig =
+                BenchmarkPoller.until(
+                        Duration.ofMinutes(2),
+                        "the daemon's kubeconfig",
+                        () -> {
+                            process.requireAlive();
+                            return Optional.of(launcher.kubeconfig())
+                                    .filter(file -> file.toFile().length() > 0);
+                        });
+        return new BenchmarkDaemon(
+                process, new ControlClient(Kubeconfig.find(kubeconfig.toString(), Map.of())));
+    }
+
+    void create(String collection, String json) {
+        ControlClient.require(
+                api.send("POST", collection, "application/json", json), "POST " + collection);
+    }
+
+    /** Reads the resident set size from Linux's {@code /proc}. */
+    double residentMebibytes() throws IOException {
+        return residentMebibytes(process.pid());
+    }
+
+    static double residentMebibytes(long pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+        api.close();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The suite {@code portolan bench members-idle}: the daemon's CPU and memory use with many idle member clusters.
+ */
+public final class IdleMembersSuite implements BenchmarkSuite {
+    private static final double GOAL_CORE_PERCENT = 30;
+    private static final double GOAL_MEBIBYTES = 2_048;
+
+    @Override
+    public String name() {
+        return "members-idle";
+    }
+
+    @Override
+    public List<ResultRow> run(boolean quick) throws Exception {
+        int count = quick ? 50 : 500;
+        // One minute covers the daemon's least frequent periodic task, API discovery.
+        Duration window = Duration.ofSeconds(quick ? 15 : 60);
+        try (var directory = ScratchDirectory.create("portolan-bench-idle");
+                var members = new SimulatedMembers(count, directory.path());
+                var daemon = BenchmarkDaemon.start(directory.path())) {
+            members.join(daemon);
+            Thread.sleep(window.dividedBy(3));
+            Duration before = daemon.process().cpuTime();
+            Thread.sleep(window);
+            double percent =
+                    100.0 * daemon.process().cpuTime().minus(before).toMillis() / window.toMillis();
+            if (!members.areHealthy(daemon)) {
+                throw new IllegalStateException("a member became unhealthy during the measurement");
+            }
+            String label =
+                    count + " idle simulated members (heartbeats, no latency reports), daemon's ";
+            return List.of(
+                    ResultRow.of(
+                            label + "CPU",
+                            percent,
+                            "% of a core",
+                            new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)),
+                    ResultRow.of(
+                            label + "resident memory",
+                            daemon.residentMebibytes(),
+                            "MiB",
+                            new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.simulator.SimulatedCluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost until the others have all of its Deployments. Every workload starts on the lost member.
+ */
+public final class LostMemberSuite implements BenchmarkSuite {
+    private static final int MEMBERS = 10;
+    private static final double GOAL_SECONDS = 20;
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private static final String POLICY =
+            """
+            {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPolicy", "metadata": {"name": "all"},
+             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                      "replicas": {"mode": "Divide"},
+                      "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists",
+                                       "effect": "NoExecute", "tolerationSeconds": 0}]}}
+            """;
+
+    @Override
+    public String name() {
+        return "members-lost";
+    }
+
+    @Override
+    public List<ResultRow> run(boolean quick) throws Exception {
+        int workloads = quick ? 200 : 1_000;
+        try (var directory = ScratchDirectory.create("portolan-bench-lost");
+                var members = new SimulatedMembers(MEMBERS, directory.path());
+                var daemon = BenchmarkDaemon.start(directory.path())) {
+            members.join(daemon);
+            SimulatedCluster victim = members.all().getFirst();
+            List<SimulatedCluster> survivors = members.all().subList(1, MEMBERS);
+            setTaints(daemon, survivors, "[{\"key\": \"bench\", \"effect\": \"NoSchedule\"}]");
+            for (int i = 0; i < workloads; i++) {
+                daemon.create(
+                        "/apis/apps/v1/namespaces/default/deployments",
+                        PropagationLatencyBenchmark.deployment("web-" + i).toJson());
+            }
+            daemon.create(
+                    "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies", POLICY);
+            awaitDeployments(List.of(victim), workloads);
+            setTaints(daemon, survivors, "[]");
+
+            victim.kill();
+            Instant declaredLostAt = awaitLoss(daemon, victim, survivors);
+            awaitDeployments(survivors, workloads);
+            double seconds = Duration.between(declaredLostAt, Instant.now()).toMillis() / 1e3;
+            String label =
+                    "1 of %d simulated members lost, until its %d workloads are applied elsewhere"
+                            .formatted(MEMBERS, workloads);
+            return List.of(ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
+        }
+    }
+
+    private static void setTaints(
+            BenchmarkDaemon daemon, List<SimulatedCluster> members, String taints) {
+        for (SimulatedCluster member : members) {
+            ControlClient.require(
+                    daemon.api()
+                            .send(
+                                    "PATCH",
+                                    path(member),
+                                    "application/merge-patch+json",
+                                    "{\"spec\": {\"taints\": " + taints + "}}"),
+                    "taint " + member.name());
+        }
+    }
+
+    private static Instant awaitLoss(
+            BenchmarkDaemon daemon, SimulatedCluster victim, List<SimulatedCluster> survivors) {
+        return BenchmarkPoller.until(
+                TIMEOUT,
+                POLL_INTERVAL,
+                "the loss of " + victim.name(),
+                () -> {
+                    long moved = deployments(survivors);
+                    Optional<Instant> lost =
+                            daemon.api()
+                                    .find(path(victim))
+                                    .map(MemberCluster::read)
+                                    .flatMap(MemberCluster::lostSince);
+                    if (lost.isEmpty() && moved > 0) {
+                        throw new IllegalStateException(
+                                moved + " workloads moved before the loss was declared");
+                    }
+                    return lost;
+                });
+    }
+
+    private static void awaitDeployments(List<SimulatedCluster> members, int count) {
+        BenchmarkPoller.until(
+                TIMEOUT,
+                POLL_INTERVAL,
+                "the last Deployment",
+                () -> Optional.of(deployments(members)).filter(found -> found == count));
+    }
+
+    private static long deployments(List<SimulatedCluster> members) {
+        return members.stream()
+                .flatMap(member ->
+                        member
+                                .store()
+                                .list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadConsistency.LOCAL)
+                                .items()
+                                .stream())
+                .map(StoredObject::key)
+                .distinct()
+                .count();
+    }
+
+    private static String path(SimulatedCluster member) {
+        return SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.ResultRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The suite {@code portolan bench members}. It measures one simulated member cluster over HTTP with an in-memory control store, then runs the lost-member and idle suites. A full run adds the real clusters of the {@link BenchmarkLab}.
+ * 
+ * <p>The goals are Karmada's published results (v1.3, 100 clusters, few objects at a time) where those exist, and otherwise our own.
+ */
+public final class MembersSuite implements BenchmarkSuite {
+    private static final String KARMADA = "Karmada v1.3, 100 clusters, published: ";
+    private static final double KARMADA_APPLY_P50_MILLIS = 706;
+    private static final double KARMADA_APPLY_P99_MILLIS = 1_298;
+    private static final double KARMADA_JOIN_P50_MILLIS = 5_356;
+    private static final double GOAL_ENDPOINT_P50_MILLIS = 100;
+    private static final double GOAL_ENDPOINT_P99_MILLIS = 300;
+
+    @Override
+    public String name() {
+        return "members";
+    }
+
+    @Override
+    public List<ResultRow> run(boolean quick) throws Exception {
+        List<ResultRow> rows = new ArrayList<>();
+        try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
+            LatencySamples reported = new EndpointLatencyBenchmark(member).measure(quick ? 50 : 500);
+            String endpoint =
+                    "endpoint ready in a member to MemberService in the store, %s (own goal)";
+            rows.add(ownGoalRow(endpoint.formatted("p50"), reported.quantile(0.50), GOAL_ENDPOINT_P50_MILLIS));
+            rows.add(ownGoalRow(endpoint.formatted("p99"), reported.quantile(0.99), GOAL_ENDPOINT_P99_MILLIS));
+        }
+        try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
+            LatencySamples applied = new PropagationLatencyBenchmark(member).measure(quick ? 30 : 200);
+            String workload = "commit of a Placement to the Deployment in the member, %s";
+            rows.add(karmadaRow(workload.formatted("p50"), applied.quantile(0.50), KARMADA_APPLY_P50_MILLIS));
+            rows.add(karmadaRow(workload.formatted("p99"), applied.quantile(0.99), KARMADA_APPLY_P99_MILLIS));
+        }
+        try (SingleMemberFixture member = SingleMemberFixture.start(MemberJoinBenchmark.NODES)) {
+            LatencySamples joined = new MemberJoinBenchmark(member).measure(quick ? 1 : 9);
+            rows.add(
+                    karmadaRow(
+                            "join of a member with 1,000 nodes and 10,000 pods to Ready with its"
+                                    + " inventory, p50",
+                            joined.quantile(0.50),
+                            KARMADA_JOIN_P50_MILLIS));
+        }
+        rows.addAll(new LostMemberSuite().run(quick));
+        rows.addAll(new IdleMembersSuite().run(quick));
+        if (!quick) {
+            rows.addAll(new RealMembersSuite().run(false));
+        }
+        return rows;
+    }
+
+    private static ResultRow ownGoalRow(String label, double measured, double goal) {
+        return ResultRow.of(label, measured, "ms", new ResultRow.Goal.AtMost(goal));
+    }
+
+    private static ResultRow karmadaRow(String label, double measured, double published) {
+        return new ResultRow(
+                label,
+                measured,
+                "ms",
+                new ResultRow.Goal.AtMost(published),
+                Optional.of(KARMADA + Math.round(published) + " ms"));
+    }
+}

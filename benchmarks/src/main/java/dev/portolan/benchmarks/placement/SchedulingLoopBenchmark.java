@@ -1,0 +1,404 @@
+package dev.portolan.benchmarks.placement;
+
+import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.admission.BuiltInAdmissionChecks;
+import dev.portolan.api.grpc.GrpcApiServer;
+import dev.portolan.api.grpc.StoreBackedPlacementOperations;
+import dev.portolan.api.grpc.v1.PlaceRequest;
+import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
+import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.security.BearerTokens;
+import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.benchmarks.LoadGenerator;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.control.ControlNode;
+import dev.portolan.control.LocalControlCluster;
+import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.control.placement.SchedulingLoopDriver;
+import dev.portolan.control.placement.RebalancePlanner;
+import dev.portolan.control.placement.DecisionReplayer;
+import dev.portolan.control.placement.SimulatedWhatIf;
+import dev.portolan.daemon.RenewingNodeCredentials;
+import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.rebalance.Rebalancer;
+
+import io.vertx.core.Vertx;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * End-to-end placement benchmarks through the scheduling loop, the replicated log on disk, and the gRPC API.
+ */
+final class SchedulingLoopBenchmark implements AutoCloseable {
+    private static final int CLUSTERS = 100;
+    private static final int MANY_CLUSTERS = 1_000;
+    private static final Namespace SHOP = new Namespace("shop");
+
+    /**
+ * The namespace of unmeasured placements that warm up the JIT.
+ */
+    private static final Namespace WARM_UP = new Namespace("warm-up");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int CLUSTER_LOSSES = 7;
+
+    /**
+ * Enough garbage collections to clear all weakly reachable objects.
+ */
+    private static final int GC_RUNS = 4;
+
+    /**
+ * The number of objects per transaction.
+ */
+    private static final int BATCH_SIZE = 200;
+
+    private final InstantSource clock = InstantSource.system();
+    private final GeneratedFleet fleet;
+    private final List<MemberClusterFixture> members;
+    private final ScratchDirectory directory = ScratchDirectory.create("portolan-bench-placement");
+    private final LocalControlCluster cluster;
+    private final List<SchedulingLoopDriver> drivers = new ArrayList<>();
+
+    private SchedulingLoopBenchmark(int nodes, int clusters) throws Exception {
+        fleet = new GeneratedFleet(clusters);
+        members = fleet.members();
+        CertificateAuthority authority = CertificateAuthority.inMemory("bench", clock);
+        cluster =
+                LocalControlCluster.start(
+                        nodes,
+                        directory.path(),
+                        clock,
+                        (description, cause) -> {
+                            throw new IllegalStateException(description, cause);
+                        },
+                        options ->
+                                nodes == 1
+                                        ? options
+                                        : options.withCredentials(
+                                                new RenewingNodeCredentials(
+                                                        authority,
+                                                        new PeerIdentity(
+                                                                options.cluster(),
+                                                                options.nodeId()),
+                                                        clock)));
+        cluster.awaitReady(TIMEOUT);
+        new SystemObjectInitializer(store(), clock, RandomGenerator.getDefault())
+                .ensureNamespaces(List.of("default", SHOP.name(), WARM_UP.name()));
+        for (int from = 0; from < clusters; from += BATCH_SIZE) {
+            write(
+                    members.subList(from, Math.min(clusters, from + BATCH_SIZE)).stream()
+                            .map(member ->
+                                    Write.create(
+                                            MemberCluster.key(member.build().name()),
+                                            member.document()))
+                            .toList());
+        }
+        for (ControlNode node : cluster.nodes()) {
+            SchedulingLoopDriver driver =
+                    new SchedulingLoopDriver(
+                            node.store(),
+                            node.committer(),
+                            node.leadership(),
+                            node.events(),
+                            Scheduler.standard(),
+                            PlacementPluginClient.none(),
+                            clock);
+            drivers.add(driver);
+            driver.start();
+        }
+    }
+
+    static List<ResultRow> measure(boolean quick) throws Exception {
+        int workloads = quick ? 5_000 : 20_000;
+        List<ResultRow> rows = new ArrayList<>();
+        try (SchedulingLoopBenchmark singleNode = new SchedulingLoopBenchmark(1, CLUSTERS)) {
+            var _ = singleNode.placeAll(WARM_UP, workloads);
+            rows.add(
+                    ResultRow.of(
+                            "placements decided and committed, one node",
+                            singleNode.placeAll(SHOP, workloads),
+                            "/s",
+                            new ResultRow.Goal.AtLeast(2_000)));
+        }
+        try (SchedulingLoopBenchmark threeNodes = new SchedulingLoopBenchmark(3, CLUSTERS)) {
+            var _ = threeNodes.placeAll(WARM_UP, workloads);
+            rows.add(
+                    ResultRow.of(
+                            "placements decided and committed, three nodes on this machine",
+                            threeNodes.placeAll(SHOP, workloads),
+                            "/s",
+                            new ResultRow.Goal.AtLeast(500)));
+        }
+        try (SchedulingLoopBenchmark small = new SchedulingLoopBenchmark(1, CLUSTERS)) {
+            var _ = small.placeAll(SHOP, 1_000);
+            rows.add(
+                    ResultRow.of(
+                            "1 of 100 clusters is lost: 1,000 workloads are decided again after",
+                            small.medianFailoverSeconds(),
+                            "s",
+                            new ResultRow.Goal.AtMost(1)));
+            rows.add(
+                    ResultRow.of(
+                            "gRPC Place as a dry run, 100 clusters",
+                            small.measureDryRunRate(quick),
+                            "/s",
+                            new ResultRow.Goal.AtLeast(5_000)));
+        }
+        return rows;
+    }
+
+    /**
+ * Measures the heap that the scheduling loop retains in addition to the node's state.
+ */
+    static List<ResultRow> measureMemory(boolean quick) throws Exception {
+        int workloads = quick ? 5_000 : 20_000;
+        List<ResultRow> rows = new ArrayList<>();
+        try (SchedulingLoopBenchmark manyWorkloads = new SchedulingLoopBenchmark(1, CLUSTERS)) {
+            var _ = manyWorkloads.placeAll(SHOP, workloads);
+            rows.add(
+                    ResultRow.of(
+                            "heap that the placing loop takes for each workload",
+                            manyWorkloads.stopLoopsAndMeasureHeap() / 1024.0 / workloads,
+                            "KiB",
+                            new ResultRow.Goal.AtMost(1)));
+        }
+        try (SchedulingLoopBenchmark manyClusters = new SchedulingLoopBenchmark(1, MANY_CLUSTERS)) {
+            var _ = manyClusters.placeAll(SHOP, 1);
+            rows.add(
+                    ResultRow.of(
+                            "heap that the placing loop takes for each of %,d clusters"
+                                    .formatted(MANY_CLUSTERS),
+                            manyClusters.stopLoopsAndMeasureHeap() / 1024.0 / MANY_CLUSTERS,
+                            "KiB",
+                            new ResultRow.Goal.AtMost(10)));
+        }
+        return rows;
+    }
+
+    /**
+ * Creates the workloads, then a policy that selects them all. Returns the placements per second from then on.
+ */
+    private double placeAll(Namespace namespace, int workloads) {
+        for (int from = 0; from < workloads; from += BATCH_SIZE) {
+            List<Write> batch = new ArrayList<>();
+            for (int i = from; i < Math.min(workloads, from + BATCH_SIZE); i++) {
+                batch.add(
+                        Write.create(
+                                new ResourceKey(ResourceType.DEPLOYMENTS, namespace, "w" + i),
+                                Document.parse(deployment(namespace, "w" + i))));
+            }
+            write(batch);
+        }
+        long startNanos = System.nanoTime();
+        write(
+                List.of(
+                        Write.create(
+                                new ResourceKey(ResourceType.PLACEMENT_POLICIES, namespace, "all"),
+                                fleet.policy("all").inNamespace(namespace.name()).document())));
+        await(
+                "all placements",
+                () ->
+                        store().list(ResourceType.PLACEMENTS, namespace, ReadConsistency.LOCAL)
+                                        .items()
+                                        .size()
+                                == workloads);
+        return workloads / ((System.nanoTime() - startNanos) / 1e9);
+    }
+
+    /**
+ * Removes several member clusters in sequence, and returns the median failover time.
+ */
+    private double medianFailoverSeconds() {
+        return IntStream.range(0, CLUSTER_LOSSES)
+                .mapToDouble(i -> failoverSeconds())
+                .sorted()
+                .skip(CLUSTER_LOSSES / 2)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+ * Deletes the busiest member cluster, and returns the time until no placement uses it.
+ */
+    private double failoverSeconds() {
+        Map<String, Long> placementsByCluster = new TreeMap<>();
+        placements()
+                .forEach(placement ->
+                        placement
+                                .spec()
+                                .clusters()
+                                .forEach(share ->
+                                        placementsByCluster.merge(share.cluster().value(), 1L, Long::sum)));
+        String busiest =
+                placementsByCluster.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
+        MemberClusterFixture lost =
+                members.stream()
+                        .filter(member -> member.build().name().value().equals(busiest))
+                        .findFirst()
+                        .orElseThrow();
+        ResourceKey key = MemberCluster.key(lost.build().name());
+        long startNanos = System.nanoTime();
+        write(
+                List.of(
+                        Write.delete(
+                                key, store().get(key, ReadConsistency.LOCAL).orElseThrow().revision())));
+        await(
+                "all workloads to leave " + busiest,
+                () ->
+                        placements().stream()
+                                .flatMap(placement -> placement.spec().clusters().stream())
+                                .noneMatch(share -> share.cluster().value().equals(busiest)));
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    private double measureDryRunRate(boolean quick) throws Exception {
+        CertificateAuthority authority = CertificateAuthority.inMemory("bench", clock);
+        KindRegistry kinds = KindRegistry.federation();
+        ControlNode node = cluster.nodes().getFirst();
+        Vertx vertx = Vertx.vertx();
+        try (GrpcApiServer server =
+                GrpcApiServer.start(
+                        vertx,
+                        ServingEndpoint.of("127.0.0.1", 0, authority)
+                                .withTokens(
+                                        new BearerTokens(
+                                                Map.of("bench", UserIdentity.administrator("bench")))),
+                        node.store(),
+                        new StoreBackedPlacementOperations(
+                                node.store(),
+                                drivers.getFirst(),
+                                new DecisionReplayer(Scheduler.standard(), node::state),
+                                new SimulatedWhatIf(Scheduler.standard(), node::state, clock),
+                                new RebalancePlanner(Rebalancer.standard(), node::state, clock),
+                                new VerbDispatcher(
+                                        node.store(),
+                                        BuiltInAdmissionChecks.inOrder(kinds),
+                                        false,
+                                        clock,
+                                        RandomGenerator.getDefault()),
+                                kinds,
+                                clock),
+                        node.cluster(),
+                        node.backupSource(),
+                        () -> true)) {
+            Kubeconfig kubeconfig =
+                    Kubeconfig.parse(
+                            "bench",
+                            new dev.portolan.api.security.Kubeconfig(
+                                            "bench",
+                                            "https://127.0.0.1:" + server.port(),
+                                            authority.certificatePem(),
+                                            new dev.portolan.api.security.Kubeconfig.Token("bench"))
+                                    .toYaml());
+            try (GrpcCaller caller = new GrpcCaller(kubeconfig, server.port())) {
+                return LoadGenerator.measureThroughput(
+                        64,
+                        Duration.ofSeconds(quick ? 20 : 40),
+                        Duration.ofSeconds(quick ? 5 : 10),
+                        (worker, number) -> {
+                            var _ =
+                                    caller.call(
+                                            PlacementServiceGrpcClient.Place,
+                                            PlaceRequest.newBuilder()
+                                                    .setManifest(deployment(SHOP, "new-" + worker))
+                                                    .setDryRun(true)
+                                                    .build());
+                        });
+            }
+        } finally {
+            vertx.close().toCompletionStage().toCompletableFuture().join();
+        }
+    }
+
+    /**
+ * Stops the scheduling loops, and returns the number of bytes that this frees.
+ */
+    private long stopLoopsAndMeasureHeap() {
+        long heapBefore = usedHeapBytes();
+        drivers.forEach(SchedulingLoopDriver::close);
+        drivers.clear();
+        return heapBefore - usedHeapBytes();
+    }
+
+    /**
+ * Returns the heap in use after garbage collection.
+ */
+    private static long usedHeapBytes() {
+        for (int i = 0; i < GC_RUNS; i++) {
+            System.gc();
+            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+        }
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    private ResourceStore store() {
+        return cluster.nodes().getFirst().store();
+    }
+
+    private void write(List<Write> transaction) {
+        var _ = store().write(transaction);
+    }
+
+    private List<Placement> placements() {
+        return store().list(ResourceType.PLACEMENTS, SHOP, ReadConsistency.LOCAL).items().stream()
+                .map(object -> Placement.read(object.content()))
+                .toList();
+    }
+
+    private static void await(String description, BooleanSupplier condition) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > end) {
+                throw new IllegalStateException("timed out after one minute waiting for " + description);
+            }
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+
+    private static String deployment(Namespace namespace, String name) {
+        return """
+        {"apiVersion": "apps/v1", "kind": "Deployment",
+         "metadata": {"name": "%1$s", "namespace": "%2$s", "labels": {"app": "%1$s"}},
+         "spec": {"replicas": 2, "selector": {"matchLabels": {"app": "%1$s"}},
+          "template": {"metadata": {"labels": {"app": "%1$s"}},
+           "spec": {"containers": [{"name": "main", "image": "registry.example.org/web:1",
+            "resources": {"requests": {"cpu": "50m", "memory": "64Mi"}}}]}}}}
+        """
+                .formatted(name, namespace);
+    }
+
+    @Override
+    public void close() throws Exception {
+        drivers.forEach(SchedulingLoopDriver::close);
+        cluster.close();
+        directory.close();
+    }
+}

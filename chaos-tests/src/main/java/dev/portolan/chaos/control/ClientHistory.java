@@ -1,0 +1,76 @@
+package dev.portolan.chaos.control;
+
+import dev.portolan.chaos.history.AppendOnlyListModel;
+import dev.portolan.chaos.history.ClientOperation;
+import dev.portolan.chaos.history.RegisterModel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+
+/**
+ * The operations and outcomes that all clients of one round observed. Thread-safe.
+ */
+final class ClientHistory {
+    /**
+ * An acknowledged write, with the start and end of its call by {@link System#nanoTime}.
+ */
+    record AcknowledgedWrite(String key, String value, long revision, long invokedNanos, long returnedNanos) {}
+
+    private final Map<String, ConcurrentLinkedQueue<ClientOperation<RegisterModel.Action>>> registers =
+            new ConcurrentHashMap<>();
+    private final Map<String, ConcurrentLinkedQueue<ClientOperation<AppendOnlyListModel.Action>>> lists =
+            new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<AcknowledgedWrite> acknowledged = new ConcurrentLinkedQueue<>();
+
+    void addRegisterOperation(
+            String client,
+            String key,
+            RegisterModel.Action action,
+            long invokedNanos,
+            OptionalLong returnedNanos) {
+        registers
+                .computeIfAbsent(key, name -> new ConcurrentLinkedQueue<>())
+                .add(new ClientOperation<>(client, action, invokedNanos, returnedNanos));
+    }
+
+    void addListOperation(
+            String client,
+            String key,
+            AppendOnlyListModel.Action action,
+            long invokedNanos,
+            OptionalLong returnedNanos) {
+        lists.computeIfAbsent(key, name -> new ConcurrentLinkedQueue<>())
+                .add(new ClientOperation<>(client, action, invokedNanos, returnedNanos));
+    }
+
+    void addAcknowledged(AcknowledgedWrite write) {
+        acknowledged.add(write);
+    }
+
+    Map<String, List<ClientOperation<RegisterModel.Action>>> registers() {
+        return registers.entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey, entry -> new ArrayList<>(entry.getValue())));
+    }
+
+    Map<String, List<ClientOperation<AppendOnlyListModel.Action>>> lists() {
+        return lists.entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey, entry -> new ArrayList<>(entry.getValue())));
+    }
+
+    List<AcknowledgedWrite> acknowledged() {
+        return new ArrayList<>(acknowledged);
+    }
+
+    int acknowledgedCount() {
+        return acknowledged.size();
+    }
+}

@@ -1,0 +1,47 @@
+package dev.portolan.chaos.control;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Recursive deletion and listing of directories.
+ */
+public final class DirectoryTrees {
+    private DirectoryTrees() {}
+
+    public static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            clear(directory);
+            Files.delete(directory);
+        }
+    }
+
+    /**
+ * Returns the sorted relative paths of all regular files under a directory.
+ */
+    static List<String> listFiles(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> directory.relativize(file).toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+/**
+ * Deletes a directory's contents but keeps the directory.
+ */
+    static void clear(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                if (!file.equals(directory)) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+}

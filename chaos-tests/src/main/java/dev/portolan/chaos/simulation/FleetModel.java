@@ -1,0 +1,263 @@
+package dev.portolan.chaos.simulation;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.apply.MemberReplicaCounts;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.WorkloadMoveRule;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * A model of all member clusters, which applies the committed placements to them and writes their status back. As in production, member status is written before placement status.
+ */
+final class FleetModel {
+    /**
+ * The time after which an unreachable member is reported as not ready.
+ */
+    static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(15);
+
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(100);
+    private static final Set<String> APIS = Set.of("apps/v1/Deployment", "v1/Service");
+
+    private final SimulationClock clock;
+    private final SimulatedStore store;
+    private final ParsedObjectCache objectCache;
+    private final SafetyInvariants invariants;
+    private final RandomGenerator random;
+    private final Map<ClusterName, MemberModel> members = new TreeMap<>();
+
+    FleetModel(
+            SimulationClock clock,
+            SimulatedStore store,
+            ParsedObjectCache objectCache,
+            SafetyInvariants invariants,
+            RandomGenerator random) {
+        this.clock = clock;
+        this.store = store;
+        this.objectCache = objectCache;
+        this.invariants = invariants;
+        this.random = random;
+    }
+
+    /**
+ * Starts applying placements and reporting status at random intervals.
+ */
+    void start() {
+        clock.scheduleAfter(
+                Duration.ofMillis(500 + random.nextInt(2_000)),
+                () -> {
+                    apply();
+                    reportStatus();
+                    start();
+                });
+    }
+
+    List<MemberModel> members() {
+        return List.copyOf(members.values());
+    }
+
+    Optional<MemberModel> find(ClusterName name) {
+        return Optional.ofNullable(members.get(name));
+    }
+
+    void join(MemberModel member) {
+        members.put(member.name, member);
+        writeSpec(member);
+    }
+
+    /**
+ * Writes a member's MemberCluster spec, including its taints, as an operator would.
+ */
+    void writeSpec(MemberModel member) {
+        ResourceKey key = MemberCluster.key(member.name);
+        ObjectNode root =
+                store.state()
+                        .get(key)
+                        .map(object -> object.content().mutableCopy())
+                        .orElseGet(Json.mapper()::createObjectNode);
+        root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", MemberCluster.KIND);
+        root.withObject("/metadata").put("name", member.name.value());
+        root.set("spec", Json.tree(member.spec()));
+        store.put(key, Document.wrap(root));
+    }
+
+    private void apply() {
+        Instant now = clock.now();
+        List<Placement> placements = placements();
+        Map<ResourceKey, DesiredObject> intents =
+                DesiredState.of(placements, List.of(), store.state()::get).byKey();
+        Map<ResourceKey, Placement> byTemplate = new TreeMap<>();
+        placements.forEach(
+                placement -> byTemplate.put(DesiredState.workloadKey(placement, List.of()), placement));
+        for (MemberModel member : reachableMembers()) {
+            Set<ResourceKey> keys = new TreeSet<>(member.templates());
+            keys.addAll(byTemplate.keySet());
+            for (ResourceKey key : keys) {
+                DesiredObject desiredObject = intents.get(key);
+                Placement placement = byTemplate.get(key);
+                if (desiredObject == null || placement == null) {
+                    member.delete(key);
+                } else {
+                    apply(member, desiredObject, placement, now);
+                }
+            }
+        }
+    }
+
+    private void apply(MemberModel member, DesiredObject desiredObject, Placement placement, Instant now) {
+        ResourceKey key = desiredObject.key();
+        Map<ClusterName, MemberReplicaCounts> copies = new TreeMap<>();
+        for (MemberModel other : reachableMembers()) {
+            other.copy(key, now).ifPresent(memberReplicaCounts -> copies.put(other.name, memberReplicaCounts));
+        }
+        int readyBefore = member.readyPods(key, now);
+        int desiredReplicas = WorkloadMoveRule.replicasToRun(desiredObject, member.name, copies);
+        if (desiredReplicas == 0 && !desiredObject.shares().containsKey(member.name)) {
+            member.delete(key);
+        } else {
+            member.scale(key, desiredReplicas, placement.spec().request(), now);
+        }
+        int ready = reachableMembers().stream().mapToInt(other -> other.readyPods(key, now)).sum();
+        invariants.onScaled(placement, readyBefore > member.readyPods(key, now), ready);
+    }
+
+    private void reportStatus() {
+        Instant now = clock.now();
+        for (MemberModel member : members.values()) {
+            StoredObject stored = store.state().get(MemberCluster.key(member.name)).orElseThrow();
+            MemberCluster.Status previous = objectCache.member(stored).status();
+            MemberCluster.Status status = status(member, previous, now);
+            if (!status.equals(previous)) {
+                store.write(
+                        Write.update(
+                                stored.key(),
+                                stored.content()
+                                        .edit(root -> root.set("status", Json.tree(status))),
+                                stored.revision()));
+            }
+        }
+        for (Placement placement : placements()) {
+            StoredObject stored = store.state().get(placement.key()).orElseThrow();
+            List<Placement.ClusterStatus> clusters = clusterStatuses(placement, now);
+            if (!clusters.equals(placement.status().clusters())) {
+                store.write(
+                        Write.update(
+                                stored.key(),
+                                stored.content()
+                                        .edit(root ->
+                                                root.withObject("/status")
+                                                        .set("clusters", Json.array(clusters))),
+                                stored.revision()));
+            }
+        }
+    }
+
+    private static MemberCluster.Status status(
+            MemberModel member, MemberCluster.Status previous, Instant now) {
+        if (!member.reachable) {
+            boolean lost = !now.isBefore(member.unreachableSince.plus(UNREACHABLE_AFTER));
+            Condition unknown =
+                    new Condition(
+                            MemberCluster.READY, "Unknown", "HeartbeatLost", "the member is unreachable", now);
+            return lost
+                    ? new MemberCluster.Status(
+                            unknown.mergeInto(previous.conditions()),
+                            previous.kubernetesVersion(),
+                            previous.apis(),
+                            previous.nodeShapes(),
+                            previous.allocatable(),
+                            previous.foreign(),
+                            previous.storage(),
+                            previous.latency(),
+                            previous.heartbeat())
+                    : previous;
+        }
+        Condition ready = Condition.of(MemberCluster.READY, true, "Answers", "the member is reachable", now);
+        boolean heartbeatDue = previous.heartbeat().map(lastHeartbeat -> !now.isBefore(lastHeartbeat.plus(HEARTBEAT_INTERVAL))).orElse(true);
+        return new MemberCluster.Status(
+                ready.mergeInto(previous.conditions()),
+                "v1.34.1",
+                APIS,
+                member.nodeShapes(),
+                member.allocatable(),
+                member.unmanagedUsage(),
+                List.of(),
+                member.latencyMillis.entrySet().stream()
+                        .map(entry ->
+                                new LatencySample(
+                                        entry.getKey(),
+                                        entry.getValue(),
+                                        entry.getValue() * 1.5,
+                                        10,
+                                        Instant.EPOCH))
+                        .toList(),
+                heartbeatDue ? Optional.of(now) : previous.heartbeat());
+    }
+
+    private List<Placement.ClusterStatus> clusterStatuses(Placement placement, Instant now) {
+        ResourceKey template = DesiredState.workloadKey(placement, List.of());
+        Set<ClusterName> names = new TreeSet<>();
+        placement.spec().clusters().stream().map(ClusterReplicas::cluster).forEach(names::add);
+        members.values().stream()
+                .filter(member -> member.templates().contains(template))
+                .forEach(member -> names.add(member.name));
+        List<Placement.ClusterStatus> clusters = new ArrayList<>();
+        for (ClusterName name : names) {
+            MemberModel member = members.get(name);
+            Optional<Placement.ClusterStatus> previous =
+                    placement.status().clusters().stream()
+                            .filter(status -> status.cluster().equals(name))
+                            .findFirst();
+            if (member != null && member.reachable) {
+                clusters.add(
+                        new Placement.ClusterStatus(
+                                name,
+                                Optional.empty(),
+                                member.readyPods(template, now),
+                                member.observedUsage(template),
+                                ""));
+            } else {
+                clusters.add(
+                        new Placement.ClusterStatus(
+                                name,
+                                Optional.empty(),
+                                0,
+                                previous.map(Placement.ClusterStatus::observed)
+                                        .orElse(ResourceVector.ZERO),
+                                "the member is unreachable"));
+            }
+        }
+        return clusters;
+    }
+
+    private List<MemberModel> reachableMembers() {
+        return members.values().stream().filter(member -> member.reachable).toList();
+    }
+
+    private List<Placement> placements() {
+        return objectCache.placements(store.state());
+    }
+}

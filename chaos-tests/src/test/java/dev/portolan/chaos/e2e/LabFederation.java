@@ -1,0 +1,225 @@
+package dev.portolan.chaos.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.AgentStatus;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.LabLayout;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A control cluster with three real members, run by {@code scripts/lab}. A running lab is reused
+ * and left running. Otherwise one is started with three control nodes, or with one node around the
+ * clusters in the system property {@code portolan.e2e.kubeconfigs}.
+ */
+final class LabFederation implements AutoCloseable {
+    static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
+
+    /**
+ * The repository root. Tests run in their module's directory.
+ */
+    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    /** Settings that declare a member lost sooner than the defaults, to keep the tests short. */
+    private static final List<String> SETTINGS =
+            List.of("--set", "members.unreachableAfter=12s", "--set", "members.observe=2s");
+
+    private static final Duration EVENTUALLY_TIMEOUT = Duration.ofMinutes(2);
+
+    private final boolean startedHere;
+
+    private LabFederation(boolean startedHere) {
+        this.startedHere = startedHere;
+    }
+
+    static LabFederation open() {
+        if (Files.exists(LabLayout.HOME)) {
+            return new LabFederation(false);
+        }
+        String kubeconfigs = System.getProperty("portolan.e2e.kubeconfigs", "");
+        List<String> arguments = new ArrayList<>(List.of("up"));
+        arguments.addAll(SETTINGS);
+        arguments.addAll(
+                kubeconfigs.isEmpty()
+                        ? List.of("--control-nodes", "3")
+                        : List.of("--kubeconfigs", kubeconfigs));
+        var federation = new LabFederation(true);
+        try {
+            runLabScript(arguments).success();
+        } catch (AssertionError e) {
+            federation.close();
+            throw e;
+        }
+        return federation;
+    }
+
+    /** Retries assertions once a second, for at most two minutes. */
+    static void eventually(ThrowingRunnable assertions) {
+        Awaitility.await()
+                .atMost(EVENTUALLY_TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(assertions);
+    }
+
+    /** Returns kubectl for the first control node. */
+    LabKubectl control() {
+        return control(1);
+    }
+
+    /** Returns kubectl for a control node, counted from 1. */
+    LabKubectl control(int node) {
+        return kubectl(controlKubeconfig(node));
+    }
+
+    LabKubectl member(String name) {
+        return kubectl(memberKubeconfig(name));
+    }
+
+    Path controlKubeconfig(int node) {
+        return nodeDirectory(node).resolve("data/admin.kubeconfig");
+    }
+
+    Path memberKubeconfig(String name) {
+        return LabLayout.clusterDirectory(name).resolve("admin.kubeconfig");
+    }
+
+    int controlNodes() {
+        return Integer.parseInt(read(LabLayout.HOME.resolve("nodes")).strip());
+    }
+
+    /** Returns everything that a control node has logged. */
+    String controlLog(int node) {
+        return read(nodeDirectory(node).resolve("log"));
+    }
+
+    /**
+ * Runs the {@code portolan} CLI against the first control node.
+ */
+    CommandResult portolan(String... arguments) {
+        List<String> command = new ArrayList<>(List.of("shell", "portolan"));
+        command.addAll(List.of(arguments));
+        return runLabScript(command);
+    }
+
+    /**
+     * Runs {@code scripts/lab}, for example {@code lab("stop", "alpha")}. Skips the test on
+     * clusters that the lab did not start, since it cannot inject faults there.
+     */
+    String lab(String... arguments) {
+        assumeTrue(hasLabClusters(), "needs the lab's own clusters");
+        return runLabScript(List.of(arguments)).success();
+    }
+
+    /**
+ * Runs {@code portolan join} for a member, with the lab's options plus the given ones.
+ */
+    CommandResult join(String member, String... options) {
+        List<String> command = new ArrayList<>(List.of("join", member));
+        command.addAll(List.of(options));
+        return runLabScript(command);
+    }
+
+    /** Runs a command that takes a member's name and its administrator's kubeconfig. */
+    CommandResult asMemberAdmin(String command, String member, String... options) {
+        return portolan(
+                Stream.concat(
+                                Stream.of(
+                                        command,
+                                        member,
+                                        "--member-kubeconfig=" + memberKubeconfig(member)),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    /** Returns a member's condition as {@code STATUS REASON MESSAGE}. */
+    String condition(String member, String type) {
+        return control()
+                .field(
+                        "membercluster/" + member,
+                        "{range .status.conditions[?(@.type=='"
+                                + type
+                                + "')]}{.status} {.reason} {.message}{end}");
+    }
+
+    /** Waits until every member is Ready, and its agent resolves names and reaches all others. */
+    void awaitHealthy() {
+        eventually(() ->
+                assertThat(control().get("memberclusters").items("items"))
+                        .map(item ->
+                                MemberCluster.read(Document.copyOf((ObjectNode) item)).status())
+                        .hasSameSizeAs(MEMBERS)
+                        .allSatisfy(status -> {
+                            assertThat(status.conditions())
+                                    .isNotEmpty()
+                                    .allMatch(Condition::isTrue);
+                            assertThat(status.agent().map(AgentStatus::dnsError)).contains("");
+                            assertThat(status.latency()).hasSize(MEMBERS.size() - 1);
+                            assertThat(status.unreachable()).isEmpty();
+                        }));
+    }
+
+    /** Returns a command line that runs in the lab's network. */
+    List<String> inLabNetwork(String... command) {
+        List<String> commandLine =
+                new ArrayList<>(
+                        hasLabClusters()
+                                ? List.of("ip", "netns", "exec", LabLayout.NAME)
+                                : List.of());
+        commandLine.addAll(List.of(command));
+        return commandLine;
+    }
+
+    boolean hasLabClusters() {
+        return Files.exists(Path.of("/run/netns", LabLayout.NAME));
+    }
+
+    private LabKubectl kubectl(Path kubeconfig) {
+        return new LabKubectl(
+                inLabNetwork(
+                        LabLayout.HOME.resolve("kubectl").toString(),
+                        "--kubeconfig=" + kubeconfig,
+                        "--cache-dir=" + LabLayout.HOME.resolve("kubectl-cache")));
+    }
+
+    private static Path nodeDirectory(int node) {
+        return node == 1 ? LabLayout.HOME : LabLayout.HOME.resolve("control-" + node);
+    }
+
+    private static CommandResult runLabScript(List<String> arguments) {
+        List<String> command = new ArrayList<>(arguments);
+        command.addFirst(ROOT.resolve("scripts/lab").toString());
+        return CommandResult.run(command, "");
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (startedHere) {
+            runLabScript(List.of("down")).success();
+        }
+    }
+}

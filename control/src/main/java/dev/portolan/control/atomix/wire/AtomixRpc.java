@@ -1,0 +1,9 @@
+package dev.portolan.control.atomix.wire;
+
+import dev.portolan.control.peer.MessageKind;
+import dev.portolan.control.peer.WireCodec;
+
+/**
+ * One Atomix Raft RPC: its message kind on the peer transport, and the codecs of its request and reply.
+ */
+public record AtomixRpc<Q, R>(MessageKind kind, WireCodec<Q> request, WireCodec<R> reply) {}

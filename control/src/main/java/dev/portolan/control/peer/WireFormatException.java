@@ -1,0 +1,16 @@
+package dev.portolan.control.peer;
+
+/**
+ * Thrown when bytes from a peer or a file cannot be decoded.
+ */
+public final class WireFormatException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public WireFormatException(String message) {
+        super(message);
+    }
+
+    public WireFormatException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,8 +1,0 @@
-package dev.portolan.control.raft;
-
-import dev.portolan.model.control.NodeName;
-
-/**
- * A Raft message and its recipient.
- */
-public record Letter(NodeName to, Message message) {}

@@ -1,0 +1,36 @@
+package dev.portolan.control;
+
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
+
+import org.awaitility.Awaitility;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A watch listener that records its events and the reason the watch closed.
+ */
+final class RecordingWatchListener implements WatchListener {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private final List<WatchEvent> events = new CopyOnWriteArrayList<>();
+    final CompletableFuture<StoreException> closed = new CompletableFuture<>();
+
+    @Override
+    public void onEvents(List<WatchEvent> batch) {
+        events.addAll(batch);
+    }
+
+    @Override
+    public void onClosed(StoreException reason) {
+        closed.complete(reason);
+    }
+
+    List<WatchEvent> await(int count) {
+        Awaitility.await().atMost(TIMEOUT).until(() -> events.size() >= count);
+        return List.copyOf(events);
+    }
+}

@@ -1,0 +1,185 @@
+package dev.portolan.daemon.cluster;
+
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
+import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
+import dev.portolan.dns.kubernetes.KubernetesSource.Listener;
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
+import dev.portolan.dns.kubernetes.IndexedObjectParser;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The informers that feed one cluster's objects to the {@code kubernetes} DNS plugin, one for each kind. Their caches hold only keys and resource versions, because the listener stores the fields that it needs.
+ */
+final class ClusterInformers implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterInformers.class);
+    private static final int NOT_FOUND = 404;
+
+    private final KubernetesClient client;
+    private final Listener listener;
+    private final List<SharedIndexInformer<GenericKubernetesResource>> informers =
+            new CopyOnWriteArrayList<>();
+    private final Set<WatchedKind> syncedKinds = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger unsyncedCount;
+    private final Thread startupThread;
+    private volatile boolean closed;
+
+    private ClusterInformers(KubernetesClient client, WatchRequest request, Listener listener) {
+        this.client = client;
+        this.listener = listener;
+        this.unsyncedCount = new AtomicInteger(request.kinds().size());
+        this.startupThread =
+                Thread.ofVirtual()
+                        .name("dns-kubernetes-start")
+                        .unstarted(() -> startAll(request.kinds(), request.limits()));
+    }
+
+    static ClusterInformers start(KubernetesClient client, WatchRequest request, Listener listener) {
+        var cluster = new ClusterInformers(client, request, listener);
+        cluster.startupThread.start();
+        return cluster;
+    }
+
+    /**
+ * Starts the informers within the rate and concurrency limits. Only the initial lists are throttled; an open watch sends no further requests.
+ */
+    private void startAll(List<WatchedKind> kinds, RateLimits limits) {
+        var listPermits = new Semaphore(limits.maxInFlight() == 0 ? kinds.size() : limits.maxInFlight());
+        try {
+            for (int i = 0; i < kinds.size(); i++) {
+                if (limits.qps() > 0 && i >= Math.max(1, limits.burst())) {
+                    TimeUnit.NANOSECONDS.sleep((long) (1e9 / limits.qps()));
+                }
+                listPermits.acquire();
+                var informer = createInformer(kinds.get(i));
+                informers.add(informer);
+                informer.start().whenComplete((_, _) -> listPermits.release());
+            }
+        } catch (InterruptedException e) {
+            log.debug("event=dns.kubernetes.start-stopped");
+        }
+    }
+
+    private SharedIndexInformer<GenericKubernetesResource> createInformer(WatchedKind kind) {
+        ResourceType type = kind.type();
+        var context =
+                new ResourceDefinitionContext.Builder()
+                        .withGroup(type.group())
+                        .withVersion(type.equals(IndexedObjectParser.SERVICE_IMPORTS) ? "v1alpha1" : "v1")
+                        .withPlural(type.plural())
+                        .withNamespaced(!type.equals(ResourceType.NAMESPACES))
+                        .build();
+        var resources = client.genericKubernetesResources(context).inAnyNamespace();
+        var informer =
+                (kind.labelSelector().isEmpty() ? resources : resources.withLabelSelector(kind.labelSelector()))
+                        .runnableInformer(0);
+        informer.itemStore(
+                new ReducedStateItemStore<>(
+                        ReducedStateItemStore.NAME_KEY_STATE,
+                        GenericKubernetesResource.class,
+                        client.getKubernetesSerialization()));
+        informer.addEventHandler(new EventForwarder(kind));
+        informer.exceptionHandler((_, failure) -> {
+            if (!closed) {
+                onWatchFailure(kind, failure);
+            }
+            return !closed;
+        });
+        return informer;
+    }
+
+    /**
+ * Logs a failed list or watch. An optional kind that the cluster does not serve counts as synced and empty.
+ */
+    private void onWatchFailure(WatchedKind kind, Throwable failure) {
+        boolean isAbsent =
+                failure instanceof KubernetesClientException e && e.getCode() == NOT_FOUND;
+        if (isAbsent && !kind.required()) {
+            markSynced(kind);
+            return;
+        }
+        log.warn(
+                "event=dns.kubernetes.watch-failed type={} reason=\"{}\"",
+                kind.type(),
+                failure.getMessage());
+    }
+
+    private void markSynced(WatchedKind kind) {
+        log.debug("event=dns.kubernetes.read type={}", kind.type());
+        if (syncedKinds.add(kind) && unsyncedCount.decrementAndGet() == 0) {
+            listener.onSynced();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        startupThread.interrupt();
+        informers.forEach(SharedIndexInformer::stop);
+        client.close();
+    }
+
+    private final class EventForwarder implements ResourceEventHandler<GenericKubernetesResource> {
+        private final WatchedKind kind;
+
+        EventForwarder(WatchedKind kind) {
+            this.kind = kind;
+        }
+
+        /**
+ * Marks the kind as synced. The informer calls this after it has delivered every listed object.
+ */
+        @Override
+        public void onList(String version, boolean remainedEmpty) {
+            markSynced(kind);
+        }
+
+        @Override
+        public void onAdd(GenericKubernetesResource added) {
+            forward(added);
+        }
+
+        @Override
+        public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
+            forward(after);
+        }
+
+        @Override
+        public void onDelete(GenericKubernetesResource deleted, boolean finalStateUnknown) {
+            String namespace = deleted.getMetadata().getNamespace();
+            listener.onDelete(
+                    new ResourceKey(
+                            kind.type(),
+                            Namespace.of(namespace == null ? "" : namespace),
+                            deleted.getMetadata().getName()));
+        }
+
+        private void forward(GenericKubernetesResource object) {
+            object.getMetadata().setManagedFields(null); // large, and unused by DNS
+            listener.onUpsert(
+                    kind.type(),
+                    Document.parse(client.getKubernetesSerialization().asJson(object)));
+        }
+    }
+}

@@ -1,0 +1,341 @@
+package dev.portolan.daemon.demo;
+
+import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.daemon.ComponentLifecycle;
+import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.mover.SharedKey;
+import dev.portolan.simulator.SimulatedFleetSpec;
+import dev.portolan.simulator.SimulatedCluster;
+import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.network.SimulatedNetwork;
+
+import io.vertx.core.Vertx;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * The running demo: control nodes, simulated member clusters that model real regions, their agents, and a sample shop applied through the Kubernetes API. Everything runs in this process. {@link #close} stops it and deletes its files.
+ */
+public final class DemoFederation implements AutoCloseable {
+    private static final int CONTROL_PORT = 8443;
+    private static final int SECRET_BYTES = 32;
+    private static final Duration SHOP_READY_TIMEOUT = Duration.ofSeconds(45);
+    private static final double LATENCY_TOLERANCE = 1.15;
+    private static final double LATENCY_SLACK_MILLIS = 10;
+    private static final Duration MEMBERS_READY_TIMEOUT = Duration.ofSeconds(20);
+
+    private final DemoOptions options;
+    private final SimulatedFleetSpec plan;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+    private final DemoNarrator narrator;
+    private final ComponentLifecycle lifecycle;
+    private final DemoFiles files;
+    private final Vertx vertx;
+    private final SimulatedFleet fleet;
+    private final List<PortolanNode> nodes;
+    private final ControlClient client;
+    private final PlacementClient placementClient;
+    private final DemoFederationClient federation;
+
+    /**
+ * Starts the federation, applies the manifests, and waits for the shop to become ready.
+ * @param plan the member clusters; if they use fixed ports, the first control node uses its default ports too
+ * @param files the working directory, which is deleted when the demo closes
+ * @throws IOException if an address cannot be bound or a manifest cannot be read
+ */
+    static DemoFederation start(
+            DemoOptions options,
+            SimulatedFleetSpec plan,
+            DemoFiles files,
+            DemoNarrator narrator,
+            InstantSource clock,
+            RandomGenerator random)
+            throws IOException, InterruptedException {
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
+        Thread hook = new Thread(lifecycle::close, "demo-end");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            DemoFederation demo = new DemoFederation(options, plan, files, narrator, clock, random, lifecycle);
+            demo.applyManifests();
+            demo.awaitShop();
+            return demo;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            lifecycle.close();
+            throw e;
+        }
+    }
+
+    private DemoFederation(
+            DemoOptions options,
+            SimulatedFleetSpec plan,
+            DemoFiles files,
+            DemoNarrator narrator,
+            InstantSource clock,
+            RandomGenerator random,
+            ComponentLifecycle lifecycle)
+            throws IOException, InterruptedException {
+        this.options = options;
+        this.plan = plan;
+        this.narrator = narrator;
+        this.clock = clock;
+        this.random = random;
+        this.lifecycle = lifecycle;
+        this.files = lifecycle.add("files", files);
+        Vertx sharedVertx = Vertx.vertx();
+        this.vertx = sharedVertx;
+        lifecycle.add(
+                "vertx",
+                () ->
+                        sharedVertx.close()
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .get(5, TimeUnit.SECONDS));
+        narrator.printStep("starting " + plan.members().size() + " member clusters");
+        this.fleet =
+                lifecycle.add(
+                        "fleet", SimulatedFleet.start(plan, files.members(), vertx, clock, random));
+        fleet.members()
+                .forEach(member ->
+                        narrator.printDetail(
+                                "%-15s %-24s %s"
+                                        .formatted(
+                                                member.name(),
+                                                member.cloudRegion(),
+                                                member.apiUrl())));
+        narrator.printStep(
+                "starting "
+                        + (options.nodes() == 1
+                                ? "a control node"
+                                : options.nodes() + " control nodes"));
+        String token = HexFormat.of().formatHex(randomSecret());
+        this.nodes =
+                new DemoNodes(
+                                files,
+                                vertx,
+                                token,
+                                List.of(plan.controlAddress()),
+                                memberNearestToControl(fleet),
+                                plan.fixedPorts(),
+                                clock,
+                                random)
+                        .start(options.nodes(), lifecycle);
+        PortolanNode firstNode = nodes.getFirst();
+        Kubeconfig kubeconfig =
+                new Kubeconfig(
+                        "portolan",
+                        firstNode.api().url(),
+                        firstNode.authority().certificatePem(),
+                        new Kubeconfig.Token(token));
+        kubeconfig.write(files.kubeconfig());
+        var access = dev.portolan.daemon.client.Kubeconfig.parse("kubeconfig", kubeconfig.toYaml());
+        this.client = lifecycle.add("client", new ControlClient(access));
+        this.placementClient = lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
+        this.federation = new DemoFederationClient(client);
+        InetSocketAddress control =
+                fleet.exposeControl(
+                        CONTROL_PORT,
+                        new InetSocketAddress(
+                                InetAddress.getLoopbackAddress(), firstNode.api().port()));
+        URI controlUrl = URI.create("https://" + plan.controlAddress() + ":" + control.getPort());
+        narrator.printStep("starting the agents in the member clusters");
+        VolumeAgentProgram.ControlAccess controlAccess =
+                new VolumeAgentProgram.ControlAccess(
+                        controlUrl, firstNode.authority().certificatePem(), token);
+        VolumeAgentOptions agentOptions = VolumeAgentOptions.DEMO.withKey(new SharedKey(randomSecret()));
+        fleet.members()
+                .forEach(member -> {
+                    member.install(new MemberAgentProgram(clock));
+                    member.install(
+                            new VolumeAgentProgram(
+                                    controlAccess,
+                                    files.agents().resolve(member.name().value()),
+                                    agentOptions,
+                                    clock));
+                });
+    }
+
+    private void applyManifests() throws IOException, InterruptedException {
+        KubectlApply kubectl = new KubectlApply(client);
+        narrator.printStep("applying the manifests in " + options.manifests());
+        fleet.members().forEach(member -> apply(kubectl, MemberSecrets.of(member)));
+        try (var listing = Files.list(options.manifests())) {
+            for (Path file : listing.filter(DemoFederation::isNumberedManifest).sorted().toList()) {
+                List<Document> objects = KubectlApply.read(file.toString(), Files.readString(file));
+                objects.forEach(object -> apply(kubectl, withActualAddresses(object)));
+                narrator.printDetail("%-18s %d objects".formatted(file.getFileName(), objects.size()));
+                if (file.getFileName().toString().startsWith("10-")) {
+                    awaitMembers();
+                }
+            }
+        }
+    }
+
+    private void apply(KubectlApply kubectl, Document object) {
+        kubectl.apply(object).forEach(warning -> narrator.printDetail("Warning: " + warning));
+    }
+
+    /**
+ * Rewrites a MemberCluster manifest with the simulated cluster's actual addresses, unless the demo uses fixed ports.
+ */
+    private Document withActualAddresses(Document object) {
+        if (plan.fixedPorts() || !object.kind().equals("MemberCluster")) {
+            return object;
+        }
+        SimulatedCluster member = fleet.member(new ClusterName(object.name()));
+        return object.edit(root -> {
+            var spec = root.withObject("/spec");
+            spec.put("endpoint", member.apiUrl());
+            spec.withObject("/gateway")
+                    .put("address", member.gateway().address())
+                    .put("port", member.gateway().port());
+            spec.putArray("networks").add(member.addressRange());
+        });
+    }
+
+    private void awaitMembers() throws InterruptedException {
+        ConditionPoller poller = new ConditionPoller(clock);
+        int count = plan.members().size();
+        boolean ready =
+                poller.until(
+                        MEMBERS_READY_TIMEOUT,
+                        () ->
+                                federation.members().stream()
+                                                .filter(member ->
+                                                        member.isReady() && hasSettledLatencies(member))
+                                                .count()
+                                        == count);
+        narrator.printStep(
+                ready
+                        ? "all members are ready and have measured the latency to each other"
+                        : "continuing before latency measurements have settled; members not ready: " + federation.members().stream().filter(member -> !member.isReady()).map(member -> member.name().value()).toList());
+    }
+
+    /**
+ * Returns true if the member's measured round-trip times are close to the simulated ones. CPU load at startup inflates the first probes, and workloads placed by those values would move once they settle.
+ */
+    private boolean hasSettledLatencies(MemberCluster member) {
+        List<LatencySample> samples = member.status().latency();
+        return samples.size() == plan.members().size() - 1
+                && samples.stream()
+                        .allMatch(sample ->
+                                sample.sustainedMillis()
+                                        < fleet.network().roundTripMillis(member.name(), sample.to())
+                                                        * LATENCY_TOLERANCE
+                                                + LATENCY_SLACK_MILLIS);
+    }
+
+    private void awaitShop() throws InterruptedException {
+        narrator.printStep("waiting for the sample shop to become ready");
+        ConditionPoller poller = new ConditionPoller(clock);
+        Optional<ReplicaReadiness> ready =
+                poller.await(
+                        SHOP_READY_TIMEOUT,
+                        () ->
+                                Optional.of(federation.readiness())
+                                        .filter(shop -> shop.isComplete() && shop.surplus() == 0));
+        ReplicaReadiness readiness = ready.orElseGet(federation::readiness);
+        narrator.printStep(
+                (ready.isPresent()
+                                ? "the shop is running: "
+                                : "continuing before the shop is fully ready: ")
+                        + readiness.describe());
+    }
+
+    /**
+ * Runs the scripted outage, and returns true if every check passed.
+ * @param dnsReactionTimeout the time within which DNS answers must reflect a change
+ */
+    boolean runStory(Duration dnsReactionTimeout) throws InterruptedException {
+        return new OutageStory(federation, world(), narrator, clock, dnsReactionTimeout).run();
+    }
+
+    StoryWorld world() {
+        return new SimulatedStoryWorld(fleet, dnsAddress());
+    }
+
+    DemoFederationClient federation() {
+        return federation;
+    }
+
+    SimulatedFleet fleet() {
+        return fleet;
+    }
+
+    List<PortolanNode> nodes() {
+        return nodes;
+    }
+
+    DemoFiles files() {
+        return files;
+    }
+
+    ControlClient client() {
+        return client;
+    }
+
+    /**
+ * Returns a client of the first node's gRPC placement API.
+ */
+    PlacementClient placementClient() {
+        return placementClient;
+    }
+
+    /**
+ * Returns the address of the first node's DNS server.
+ */
+    InetSocketAddress dnsAddress() {
+        return nodes.getFirst().dns().addresses().values().iterator().next();
+    }
+
+    @Override
+    public void close() {
+        lifecycle.close();
+    }
+
+    private byte[] randomSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private static ClusterName memberNearestToControl(SimulatedFleet fleet) {
+        return fleet.members().stream()
+                .map(SimulatedCluster::name)
+                .min(
+                        Comparator.comparingDouble(member ->
+                                fleet.network().roundTripMillis(SimulatedNetwork.CONTROL, member)))
+                .orElseThrow(() -> new IllegalArgumentException("the demo needs at least one member cluster"));
+    }
+
+    private static boolean isNumberedManifest(Path file) {
+        return file.getFileName().toString().matches("\\d\\d-.*\\.yaml");
+    }
+
+    static ClientException noManifests(Path directory) {
+        return new ClientException(
+                "no manifests found in " + directory + ": run the demo from the project's root directory, or use --manifests DIR");
+    }
+}

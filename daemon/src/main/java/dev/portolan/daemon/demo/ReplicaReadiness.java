@@ -1,0 +1,57 @@
+package dev.portolan.daemon.demo;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The ready and desired replica counts of a set of placements, which show when the demo's shop is up.
+ * @param ready the ready replicas, counting no more in a cluster than are assigned to it
+ * @param desired the desired replicas
+ * @param surplus the ready replicas beyond a cluster's assignment; a move deletes them once their replacements are ready
+ */
+record ReplicaReadiness(int ready, int desired, int surplus) {
+    static ReplicaReadiness of(List<Placement> placements) {
+        ReplicaReadiness sum = new ReplicaReadiness(0, 0, 0);
+        for (Placement placement : placements) {
+            sum = sum.plus(of(placement));
+        }
+        return sum;
+    }
+
+    private static ReplicaReadiness of(Placement placement) {
+        Map<ClusterName, Integer> assignedByCluster = new HashMap<>();
+        int assigned = 0;
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            assignedByCluster.put(share.cluster(), share.replicas());
+            assigned += share.replicas();
+        }
+        int ready = 0;
+        int surplus = 0;
+        for (Placement.ClusterStatus status : placement.status().clusters()) {
+            int counted = Math.min(status.ready(), assignedByCluster.getOrDefault(status.cluster(), 0));
+            ready += counted;
+            surplus += status.ready() - counted;
+        }
+        return new ReplicaReadiness(ready, Math.max(assigned, placement.spec().replicas()), surplus);
+    }
+
+    private ReplicaReadiness plus(ReplicaReadiness other) {
+        return new ReplicaReadiness(ready + other.ready, desired + other.desired, surplus + other.surplus);
+    }
+
+    boolean isComplete() {
+        return desired > 0 && ready >= desired;
+    }
+
+    String describe() {
+        String text = ready + " of " + desired + " replicas are ready";
+        return surplus == 0
+                ? text
+                : text + "; " + surplus + " more still run on their previous clusters";
+    }
+}

@@ -1,0 +1,113 @@
+package dev.portolan.daemon.demo;
+
+import dev.portolan.model.net.Pem;
+import dev.portolan.replication.agent.AgentClock;
+import dev.portolan.replication.agent.AgentNetwork;
+import dev.portolan.replication.agent.AgentPorts;
+import dev.portolan.replication.agent.VolumeAgent;
+import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.agent.http.ApiEndpoint;
+import dev.portolan.replication.agent.http.HttpMemberVolumeApi;
+import dev.portolan.replication.agent.http.HttpLeaseApi;
+import dev.portolan.simulator.MemberProgram;
+import dev.portolan.simulator.SimulatedCluster;
+
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * An adapter that runs the real volume agent inside a simulated cluster. The agent fences writes to the cluster's volumes and replicates their snapshots.
+ */
+final class VolumeAgentProgram implements MemberProgram {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final ControlAccess control;
+    private final Path dataDirectory;
+    private final VolumeAgentOptions options;
+    private final InstantSource clock;
+    private Optional<AgentNetwork> network = Optional.empty(); // guarded by this
+    private Optional<RunningAgent> running = Optional.empty(); // guarded by this
+
+    private record RunningAgent(VolumeAgent agent, HttpMemberVolumeApi memberApi, HttpLeaseApi leases) {}
+
+    /**
+ * The URL and credentials with which the agent reaches the control cluster.
+ */
+    record ControlAccess(URI url, String caCertificate, String token) {
+        @Override
+        public String toString() {
+            return "ControlAccess[" + url + ", token not shown]";
+        }
+    }
+
+    /**
+ * Creates the program.
+ * @param dataDirectory the directory for the agent's epochs and snapshot generations; it survives a simulated power failure
+ */
+    VolumeAgentProgram(
+            ControlAccess control, Path dataDirectory, VolumeAgentOptions options, InstantSource clock) {
+        this.control = control;
+        this.dataDirectory = dataDirectory;
+        this.options = options;
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized void start(SimulatedCluster member) {
+        InetAddress address = MemberAgentProgram.address(member);
+        HttpMemberVolumeApi api =
+                new HttpMemberVolumeApi(
+                        endpoint(
+                                URI.create(member.apiUrl()),
+                                member.caCertificate(),
+                                member.adminToken(),
+                                address));
+        HttpLeaseApi leases =
+                new HttpLeaseApi(
+                        endpoint(control.url(), control.caCertificate(), control.token(), address),
+                        clock);
+        AgentNetwork agentNetwork = network.orElseGet(() -> new SimulatedAgentNetwork(member, address));
+        network = Optional.of(agentNetwork);
+        VolumeAgent agent =
+                VolumeAgent.start(
+                        member.name(),
+                        new AgentPorts(
+                                api,
+                                leases,
+                                (namespace, claim) ->
+                                        Optional.of(member.claimDirectory(namespace, claim))
+                                                .filter(Files::isDirectory),
+                                agentNetwork,
+                                new AgentClock(System::nanoTime, clock),
+                                member::awaitRunning),
+                        dataDirectory,
+                        options);
+        member.setWriteGate(agent.gate());
+        running = Optional.of(new RunningAgent(agent, api, leases));
+    }
+
+    @Override
+    public synchronized void stop() {
+        running.ifPresent(current -> {
+            current.agent().close();
+            current.memberApi().close();
+            current.leases().close();
+        });
+        running = Optional.empty();
+    }
+
+    private static ApiEndpoint endpoint(
+            URI server, String caCertificate, String token, InetAddress source) {
+        return new ApiEndpoint(
+                server,
+                Optional.of(Pem.sslContextTrusting("the authority", caCertificate)),
+                Optional.of(token),
+                Optional.of(source),
+                TIMEOUT);
+    }
+}

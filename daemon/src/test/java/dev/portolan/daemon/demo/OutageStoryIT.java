@@ -1,0 +1,52 @@
+package dev.portolan.daemon.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.simulator.SimulatedFleetSpec;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the equivalent of {@code portolan demo --story} on ephemeral ports.
+ */
+class OutageStoryIT {
+    private static final int NETWORK_OCTET = 30;
+    private static final Duration DNS_REACTION_TIMEOUT = Duration.ofSeconds(20);
+
+    @Test
+    @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    void passesEveryCheckAndDeletesItsFiles() throws Exception {
+        StringWriter output = new StringWriter();
+        DemoNarrator narrator = new DemoNarrator(new PrintWriter(output), InstantSource.system());
+        DemoFiles files = DemoFiles.create();
+        DemoOptions options = new DemoOptions(1, true, Path.of("..", "deploy", "demo"));
+        SimulatedFleetSpec plan = SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET);
+
+        boolean passed;
+        try (DemoFederation demo =
+                DemoFederation.start(
+                        options,
+                        plan,
+                        files,
+                        narrator,
+                        InstantSource.system(),
+                        new SecureRandom())) {
+            passed = demo.runStory(DNS_REACTION_TIMEOUT);
+        }
+
+        assertThat(passed).as(output.toString()).isTrue();
+        assertThat(output.toString())
+                .contains("the database has a new primary", "the database has failed back");
+        assertThat(Files.exists(files.root())).isFalse();
+    }
+}

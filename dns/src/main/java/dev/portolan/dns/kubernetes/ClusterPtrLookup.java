@@ -1,0 +1,69 @@
+package dev.portolan.dns.kubernetes;
+
+import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
+import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
+import dev.portolan.dns.kubernetes.IndexedObject.Service;
+import dev.portolan.dns.wire.DomainName;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The reverse lookup from an IP address to service and endpoint names. Local services take precedence over imported ones.
+ */
+record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
+    List<DomainName> find(InetAddress address) {
+        List<DomainName> localNames =
+                settings.primaryZone().map(zone -> findLocal(address, zone)).orElse(List.of());
+        return localNames.isEmpty()
+                ? settings.clusterSetZone().map(zone -> findImported(address, zone)).orElse(List.of())
+                : localNames;
+    }
+
+    /**
+ * Returns the one service with this cluster IP, or else every endpoint name with this IP. A pod can back several services.
+ */
+    private List<DomainName> findLocal(InetAddress address, DomainName zone) {
+        Optional<Service> service = firstExposed(index.servicesWithClusterIp(address));
+        return service.isPresent()
+                ? List.of(name(zone, ClusterNameLookup.serviceLabels(service.get().name())))
+                : endpointNames(address, zone, false);
+    }
+
+    private List<DomainName> findImported(InetAddress address, DomainName zone) {
+        Optional<Service> service = firstExposed(index.importsWithIp(address));
+        return service.isPresent()
+                ? List.of(name(zone, ClusterNameLookup.serviceLabels(service.get().name())))
+                : endpointNames(address, zone, true);
+    }
+
+    private Optional<Service> firstExposed(List<Service> services) {
+        return services.stream()
+                .filter(service -> settings.exposes(service.key().namespace().name()))
+                .findFirst();
+    }
+
+    private List<DomainName> endpointNames(InetAddress address, DomainName zone, boolean clusterSet) {
+        List<DomainName> names = new ArrayList<>();
+        for (EndpointSlice slice : index.slicesWithIp(address)) {
+            var service = clusterSet ? slice.imported() : slice.service();
+            if (service.isEmpty() || !settings.exposes(service.get().namespace().name())) {
+                continue;
+            }
+            String cluster = clusterSet ? slice.cluster() : "";
+            for (Endpoint endpoint : slice.endpoints()) {
+                if (endpoint.address().equals(address)) {
+                    String label = endpoint.label(settings.podNames());
+                    names.add(name(zone, ClusterNameLookup.endpointLabels(service.get(), label, cluster)));
+                }
+            }
+        }
+        return names.stream().distinct().toList();
+    }
+
+    private static DomainName name(DomainName zone, List<String> labels) {
+        return DomainName.below(zone, labels.toArray(String[]::new));
+    }
+}

@@ -1,0 +1,89 @@
+package dev.portolan.dns.names;
+
+import dev.portolan.discovery.names.GlobalNames;
+import dev.portolan.discovery.names.GlobalNamesBuilder;
+import dev.portolan.discovery.names.NameRefusal;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.DnsEndpoint;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks GlobalNames and DNSEndpoints against this node's copy of the store. Thread-safe. */
+public final class GlobalNameValidator {
+    private final ResourceStore store;
+
+    // All guarded by this.
+    private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
+    private Map<ResourceKey, Revision> revisions = Map.of();
+
+    /**
+ * The stored objects, and the DNS names built from them.
+ */
+    record Snapshot(GlobalNames names, List<StoredObject> objects) {}
+
+    public GlobalNameValidator(ResourceStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Returns the reasons to refuse a new version of a GlobalName or DNSEndpoint. Two concurrent
+     * writes can both pass; then the older object wins, and {@link GlobalNameStatusController} marks the other.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if the object is unreadable
+     * @throws dev.portolan.model.resource.StoreException if the store cannot be read
+     */
+    public List<NameRefusal> validate(ResourceKey key, Document content) {
+        List<NameRefusal> refusals = snapshot().names().review(key, content);
+        return refusals.isEmpty() ? syntaxErrors(key, content) : refusals;
+    }
+
+    /** Lists the objects, and parses the ones that changed since the last call. */
+    synchronized Snapshot snapshot() {
+        List<StoredObject> objects = new ArrayList<>();
+        GlobalNamesBuilder.TYPES.forEach(
+                type -> objects.addAll(store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()));
+        Map<ResourceKey, Revision> current = new HashMap<>();
+        for (StoredObject object : objects) {
+            current.put(object.key(), object.revision());
+            if (!object.revision().equals(revisions.get(object.key()))) {
+                builder.put(object);
+            }
+        }
+        revisions.keySet().stream()
+                .filter(key -> !current.containsKey(key))
+                .forEach(builder::remove);
+        revisions = current;
+        return new Snapshot(builder.build(), objects);
+    }
+
+    /** Parses the records of an object that is known to be within the limits. */
+    static List<NameRefusal> syntaxErrors(ResourceKey key, Document content) {
+        if (!key.type().equals(ResourceType.DNS_ENDPOINTS)) {
+            return List.of();
+        }
+        List<DnsEndpoint.Endpoint> endpoints = DnsEndpoint.read(content).spec().endpoints();
+        List<NameRefusal> errors = new ArrayList<>();
+        for (int i = 0; i < endpoints.size() && errors.size() < GlobalNames.MAX_REFUSALS; i++) {
+            try {
+                var _ = DnsEndpointParser.parse(endpoints.get(i));
+            } catch (IllegalArgumentException e) {
+                errors.add(
+                        new NameRefusal(
+                                "spec.endpoints[" + i + "]",
+                                NameRefusal.Reason.Invalid,
+                                String.valueOf(e.getMessage())));
+            }
+        }
+        return errors;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.portolan.dns.plugin;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+
+import dev.portolan.discovery.Cidr;
+import dev.portolan.dns.corefile.CorefileException;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.corefile.CorefileToken;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/**
+ * Parsers for common types of directive arguments. Each throws a {@link CorefileException} with the file and line of an invalid token.
+ */
+public final class DirectiveArguments {
+    private static final int MAX_PATTERN_LENGTH = 10_000;
+
+    /**
+ * The character that decoders substitute for invalid UTF-8.
+ */
+    private static final char REPLACEMENT_CHARACTER = '\ufffd';
+
+    private DirectiveArguments() {}
+
+    public static Duration duration(CorefileToken token) {
+        try {
+            return GoDuration.parse(token.text());
+        } catch (IllegalArgumentException e) {
+            throw error(token, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+ * Parses an argument of {@code line} as a duration greater than zero.
+ */
+    public static Duration positiveDuration(Directive line, CorefileToken token) {
+        Duration duration = duration(token);
+        if (!duration.isPositive()) {
+            throw line.error(line.keyword() + " must be positive: " + token.text());
+        }
+        return duration;
+    }
+
+    /**
+ * Parses an integer from {@code min} to {@code max}, inclusive.
+ */
+    public static int integer(CorefileToken token, int min, int max) {
+        try {
+            int number = Integer.parseInt(token.text());
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            throw error(token, "\"" + token.text() + "\" is not a whole number");
+        }
+        throw error(token, token.text() + " must be between " + min + " and " + max);
+    }
+
+    /**
+ * Parses a network such as {@code 10.0.0.0/8}. An address without a prefix length is a single host.
+ */
+    public static Cidr network(CorefileToken token) {
+        String text = token.text();
+        int slash = text.indexOf('/');
+        if (IpLiteral.parse(slash < 0 ? text : text.substring(0, slash)).isPresent()) {
+            try {
+                return Cidr.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw error(token, "illegal CIDR notation \"" + text + "\"");
+            }
+        }
+        throw error(token, "illegal CIDR notation \"" + text + "\"");
+    }
+
+    /**
+ * Parses a listen address, such as {@code :8080} (all interfaces), {@code localhost:9153} or {@code 127.0.0.1:0}.
+ */
+    public static InetSocketAddress listenAddress(CorefileToken token) {
+        String text = token.text();
+        int colon = text.lastIndexOf(':');
+        try {
+            int port = Integer.parseInt(text.substring(colon + 1));
+            if (colon >= 0 && port >= 0 && port <= 65_535) {
+                String host = text.substring(0, colon).replace("[", "").replace("]", "");
+                return host.isEmpty()
+                        ? new InetSocketAddress(port)
+                        : new InetSocketAddress(host, port);
+            }
+        } catch (NumberFormatException e) {
+            throw error(
+                    token,
+                    "\""
+                            + text
+                            + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
+        }
+        throw error(
+                token,
+                "\"" + text + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
+    }
+
+    /**
+ * Compiles an RE2 regular expression, which matches in linear time.
+ */
+    public static Pattern pattern(CorefileToken token) {
+        String text = token.text();
+        if (text.length() > MAX_PATTERN_LENGTH) {
+            throw error(
+                    token, "the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
+        }
+        if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+            throw error(token, "\"" + text + "\" is not valid UTF-8");
+        }
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            throw error(token, "\"" + text + "\" is not a regular expression: " + e.getMessage());
+        }
+    }
+
+    public static CorefileException error(CorefileToken token, String message) {
+        return new CorefileException(CorefileProblem.at(token, message));
+    }
+}

@@ -1,0 +1,155 @@
+package dev.portolan.dns.plugin.cache;
+
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.dns.wire.Query;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe.
+ */
+final class ResponseLruCache {
+    private static final int SHARDS = 256;
+
+    /** The mean size of an entry beyond which the cache holds fewer entries than its capacity. */
+    private static final long MEAN_ENTRY_BYTES = 8192;
+
+    private final Shard[] shards = new Shard[SHARDS];
+
+    /**
+ * Creates an empty cache.
+ * @param capacity the maximum number of entries over all shards
+ */
+    ResponseLruCache(int capacity) {
+        for (int i = 0; i < SHARDS; i++) {
+            shards[i] = new Shard(Math.max(1, capacity / SHARDS));
+        }
+    }
+
+    /**
+ * The query fields that determine a response. The client subnet is not included, because subnet-specific responses are never cached.
+ */
+    record Key(
+            DomainName name,
+            int type,
+            int recordClass,
+            boolean dnssecOk,
+            boolean checkingDisabled) {
+        static Key of(Query query) {
+            return new Key(
+                    query.name(),
+                    query.type(),
+                    query.recordClass(),
+                    query.dnssecOk(),
+                    query.checkingDisabled());
+        }
+
+        @Override
+        public int hashCode() {
+            int flags = (dnssecOk ? 1 : 0) | (checkingDisabled ? 2 : 0);
+            return (name.hashCode() * 31 + type) * 31 + (recordClass << 2 | flags);
+        }
+    }
+
+    Optional<ResponseCacheEntry> get(Key key) {
+        return shard(key).get(key);
+    }
+
+    /**
+ * Stores an entry unless it exceeds its shard's memory budget. Returns true if another entry was evicted.
+ */
+    boolean put(Key key, ResponseCacheEntry entry) {
+        return shard(key).put(key, entry);
+    }
+
+    void remove(Key key) {
+        shard(key).remove(key);
+    }
+
+    int size() {
+        int size = 0;
+        for (Shard shard : shards) {
+            size += shard.size();
+        }
+        return size;
+    }
+
+    private Shard shard(Key key) {
+        int hash = key.hashCode();
+        return shards[(hash ^ hash >>> 16) & SHARDS - 1];
+    }
+
+    /**
+ * One independently locked part of the cache. Stores {@code Optional} values so that a lookup allocates nothing.
+ */
+    private static final class Shard {
+        private final ReentrantLock lock = new ReentrantLock();
+        private final Map<Key, Optional<ResponseCacheEntry>> entries = new LinkedHashMap<>(16, 0.75f, true);
+        private final int capacity;
+        private long retainedBytes;
+
+        Shard(int capacity) {
+            this.capacity = capacity;
+        }
+
+        Optional<ResponseCacheEntry> get(Key key) {
+            lock.lock();
+            try {
+                return entries.getOrDefault(key, Optional.empty());
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        boolean put(Key key, ResponseCacheEntry entry) {
+            lock.lock();
+            try {
+                removeLocked(key);
+                long bytes = entry.retainedBytes();
+                long maxBytes = capacity * MEAN_ENTRY_BYTES;
+                if (bytes > maxBytes) {
+                    return false;
+                }
+                boolean evicted = false;
+                while (entries.size() >= capacity || retainedBytes + bytes > maxBytes) {
+                    removeLocked(entries.keySet().iterator().next());
+                    evicted = true;
+                }
+                entries.put(key, Optional.of(entry));
+                retainedBytes += bytes;
+                return evicted;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void remove(Key key) {
+            lock.lock();
+            try {
+                removeLocked(key);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void removeLocked(Key key) {
+            retainedBytes -=
+                    entries.getOrDefault(key, Optional.empty())
+                            .map(ResponseCacheEntry::retainedBytes)
+                            .orElse(0L);
+            entries.remove(key);
+        }
+
+        int size() {
+            lock.lock();
+            try {
+                return entries.size();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.portolan.dns.plugin.dnssec;
+
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.dns.wire.ResourceRecord;
+
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSECRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Builds NSEC records for compact denial of existence (RFC 9824, formerly <i>black lies</i>), which needs no knowledge of the rest of the zone. The record claims that the name exists without the queried type, and its next name is the name's immediate successor.
+ */
+final class CompactDenial {
+    private static final int[] NON_APEX_TYPES = {
+        Type.A,
+        Type.HINFO,
+        Type.TXT,
+        Type.AAAA,
+        Type.LOC,
+        Type.SRV,
+        Type.CERT,
+        Type.SSHFP,
+        Type.RRSIG,
+        Type.NSEC,
+        Type.TLSA,
+        Type.HIP,
+        Type.OPENPGPKEY,
+        Type.SPF
+    };
+    private static final int[] APEX_TYPES = {
+        Type.A,
+        Type.NS,
+        Type.SOA,
+        Type.HINFO,
+        Type.MX,
+        Type.TXT,
+        Type.AAAA,
+        Type.LOC,
+        Type.SRV,
+        Type.CERT,
+        Type.SSHFP,
+        Type.RRSIG,
+        Type.NSEC,
+        Type.DNSKEY,
+        Type.TLSA,
+        Type.HIP,
+        Type.OPENPGPKEY,
+        Type.SPF
+    };
+    private static final int[] DELEGATION_TYPES = {Type.NS, Type.RRSIG, Type.NSEC};
+
+    /**
+ * The pseudo-type that marks a nonexistent name (RFC 9824 §3.1). dnsjava has no constant for it.
+ */
+    private static final int NXNAME = 128;
+
+    private static final int[] NXDOMAIN_TYPES = {Type.RRSIG, Type.NSEC, NXNAME};
+
+    private CompactDenial() {}
+
+    /**
+ * Returns an NSEC record that lists all common types except {@code type}.
+ */
+    static ResourceRecord forNoData(DomainName name, int type, DomainName zone, long ttl) {
+        int[] commonTypes = name.equals(zone) ? APEX_TYPES : NON_APEX_TYPES;
+        return nsec(name, ttl, Arrays.stream(commonTypes).filter(candidate -> candidate != type).toArray());
+    }
+
+    /**
+ * Returns an NSEC record with the NXNAME type, from which a resolver can infer NXDOMAIN.
+ */
+    static ResourceRecord forNxDomain(DomainName name, long ttl) {
+        return nsec(name, ttl, NXDOMAIN_TYPES);
+    }
+
+    /**
+ * Returns an NSEC record that proves that a delegation has no DS record.
+ */
+    static ResourceRecord forInsecureDelegation(DomainName name, long ttl) {
+        return nsec(name, ttl, DELEGATION_TYPES);
+    }
+
+    private static ResourceRecord nsec(DomainName name, long ttl, int[] types) {
+        try {
+            Name owner = new Name(name.toWire());
+            // If another label would exceed the 255-byte limit, use the owner as the next name.
+            Name next = name.length() > 253 ? owner : Name.fromString("\\000", owner);
+            return ResourceRecord.of(new NSECRecord(owner, DClass.IN, ttl, next, types));
+        } catch (IOException e) {
+            throw new IllegalStateException("invalid domain name: " + name, e);
+        }
+    }
+}

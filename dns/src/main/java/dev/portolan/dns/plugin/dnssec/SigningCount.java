@@ -1,8 +1,0 @@
-package dev.portolan.dns.plugin.dnssec;
-
-import io.micrometer.core.instrument.Counter;
-
-/**
- * The hit and miss counters of the DNSSEC signature cache for one listener.
- */
-record SigningCount(Counter hits, Counter misses) {}

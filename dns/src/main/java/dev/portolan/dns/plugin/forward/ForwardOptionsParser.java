@@ -1,0 +1,212 @@
+package dev.portolan.dns.plugin.forward;
+
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.upstream.ForwardZone;
+import dev.portolan.dns.upstream.UpstreamOptions;
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.dns.wire.ResponseCode;
+
+import org.xbill.DNS.Rcode;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Collects the options in the block of one {@code forward} directive, line by line.
+ */
+final class ForwardOptionsParser {
+    private final Directive directive;
+    private final UpstreamOptions common;
+    private boolean forceTcp;
+    private boolean preferUdp;
+    private Duration readTimeout = Duration.ofSeconds(2);
+    private Duration idleTimeout = Duration.ofSeconds(10);
+    private Duration maxAge = Duration.ZERO;
+    private int maxIdle;
+    private Optional<InetAddress> sourceAddress = Optional.empty();
+    private boolean usePost = true;
+    private int maxFails = 2;
+    private Optional<Integer> maxAttempts = Optional.empty();
+    private int maxConcurrent;
+    private Duration checkInterval = Duration.ofMillis(500);
+    private boolean checkRecursion = true;
+    private DomainName checkName = DomainName.ROOT;
+    private boolean failFast;
+    private final Set<Integer> failoverCodes = new HashSet<>();
+    private final Set<Integer> nextCodes = new HashSet<>();
+    private boolean nextOnNodata;
+
+    ForwardOptionsParser(Directive directive, UpstreamOptions common) {
+        this.directive = directive;
+        this.common = common;
+    }
+
+    void parseLine(Directive line) {
+        if (common.parseProperty(line)) {
+            return;
+        }
+        switch (line.keyword()) {
+            case "force_tcp" -> forceTcp = parseFlag(line);
+            case "prefer_udp" -> preferUdp = parseFlag(line);
+            case "read_timeout" -> readTimeout = parsePositiveDuration(line);
+            case "expire" -> idleTimeout = parsePositiveDuration(line);
+            case "max_age" -> maxAge = parseDuration(line);
+            case "max_idle_conns" -> maxIdle = parseNumber(line);
+            case "source_address" -> sourceAddress = Optional.of(parseAddress(line));
+            case "max_fails" -> maxFails = parseNumber(line);
+            case "max_connect_attempts" -> maxAttempts = Optional.of(parseNumber(line));
+            case "max_concurrent" -> maxConcurrent = parseNumber(line);
+            case "health_check" -> parseHealthCheck(line);
+            case "failfast_all_unhealthy_upstreams" -> failFast = parseFlag(line);
+            case "failover" -> {
+                failoverCodes.addAll(parseRcodes(line));
+                if (failoverCodes.contains(ResponseCode.NOERROR)) {
+                    throw line.error("NOERROR cannot be used in failover");
+                }
+            }
+            case "next" -> nextCodes.addAll(parseRcodes(line));
+            case "next_on_nodata" -> nextOnNodata = parseFlag(line);
+            case "doh_method" -> usePost = isPost(line);
+            case "resolver" ->
+                    throw line.error(line.keyword() + " is not available in Portolan: leave it out");
+            default -> throw directive.unknownProperty(line);
+        }
+    }
+
+    /**
+ * Builds the settings from the parsed options.
+ * @throws dev.portolan.dns.corefile.CorefileException if options conflict
+ */
+    ForwardSettings settings(ForwardZone names, List<UpstreamAddress> upstreams) {
+        if (maxAge.isPositive() && maxAge.compareTo(idleTimeout) < 0) {
+            throw directive.error("max_age must not be less than expire");
+        }
+        return new ForwardSettings(
+                names,
+                upstreams.stream().map(this::applyServerName).toList(),
+                common.policy(),
+                new ForwardSettings.ConnectionSettings(
+                        forceTcp,
+                        preferUdp,
+                        readTimeout,
+                        idleTimeout,
+                        maxAge,
+                        maxIdle,
+                        sourceAddress,
+                        tlsSocketFactory(upstreams),
+                        usePost),
+                new ForwardSettings.HealthCheck(checkInterval, checkRecursion, checkName, maxFails),
+                maxAttempts.orElse(2 * upstreams.size()),
+                maxConcurrent,
+                failFast,
+                new ForwardSettings.FailoverRules(failoverCodes, nextCodes, nextOnNodata));
+    }
+
+    private UpstreamAddress applyServerName(UpstreamAddress upstream) {
+        if (common.serverName().isEmpty() || !upstream.protocol().isSecure()) {
+            return upstream;
+        }
+        if (upstream.serverName().isPresent()) {
+            throw directive.error(
+                    "upstream " + upstream + " has its own TLS server name; remove that name or tls_servername");
+        }
+        return upstream.withServerName(common.serverName().get());
+    }
+
+    private Optional<SSLSocketFactory> tlsSocketFactory(List<UpstreamAddress> upstreams) {
+        boolean needsTls =
+                common.hasTlsOptions()
+                        || upstreams.stream().anyMatch(upstream -> upstream.protocol().isSecure());
+        return needsTls ? Optional.of(common.tls().socketFactory()) : Optional.empty();
+    }
+
+    /**
+ * Parses {@code health_check DURATION [no_rec] [domain NAME]}.
+ */
+    private void parseHealthCheck(Directive line) {
+        if (line.args().isEmpty()) {
+            throw line.wrongArguments();
+        }
+        checkInterval = DirectiveArguments.positiveDuration(line, line.args().getFirst());
+        for (int i = 1; i < line.args().size(); i++) {
+            CorefileToken token = line.args().get(i);
+            if (token.text().equals("no_rec")) {
+                checkRecursion = false;
+            } else if (token.text().equals("domain") && i + 1 < line.args().size()) {
+                checkName = parseName(line.args().get(++i));
+            } else {
+                throw line.wrongArguments();
+            }
+        }
+    }
+
+    private static boolean isPost(Directive line) {
+        return switch (line.singleArg().toUpperCase(Locale.ROOT)) {
+            case "POST" -> true;
+            case "GET" -> false;
+            default -> throw line.error("doh_method must be GET or POST: " + line.singleArg());
+        };
+    }
+
+    private static boolean parseFlag(Directive line) {
+        if (!line.args().isEmpty()) {
+            throw line.wrongArguments();
+        }
+        return true;
+    }
+
+    private static int parseNumber(Directive line) {
+        line.singleArg();
+        return DirectiveArguments.integer(line.args().getFirst(), 0, Integer.MAX_VALUE);
+    }
+
+    private static DomainName parseName(CorefileToken token) {
+        try {
+            return DomainName.parse(token.text());
+        } catch (IllegalArgumentException e) {
+            throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static InetAddress parseAddress(Directive line) {
+        try {
+            return InetAddress.ofLiteral(line.singleArg());
+        } catch (IllegalArgumentException e) {
+            throw line.error("invalid IP address: \"" + line.singleArg() + "\"");
+        }
+    }
+
+    private static Duration parseDuration(Directive line) {
+        line.singleArg();
+        return DirectiveArguments.duration(line.args().getFirst());
+    }
+
+    private static Duration parsePositiveDuration(Directive line) {
+        line.singleArg();
+        return DirectiveArguments.positiveDuration(line, line.args().getFirst());
+    }
+
+    private static Set<Integer> parseRcodes(Directive line) {
+        if (line.args().isEmpty()) {
+            throw line.wrongArguments();
+        }
+        Set<Integer> codes = new HashSet<>();
+        for (CorefileToken token : line.args()) {
+            int code = Rcode.value(token.text());
+            if (code < 0) {
+                throw DirectiveArguments.error(token, token.text() + " is not a valid rcode");
+            }
+            codes.add(code);
+        }
+        return codes;
+    }
+}

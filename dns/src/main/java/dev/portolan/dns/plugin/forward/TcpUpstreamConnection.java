@@ -1,0 +1,52 @@
+package dev.portolan.dns.plugin.forward;
+
+import dev.portolan.dns.upstream.UpstreamQuery;
+import dev.portolan.dns.wire.Reply;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+
+/**
+ * A connection that exchanges length-prefixed DNS messages over TCP (RFC 7766) or TLS (RFC 7858).
+ */
+final class TcpUpstreamConnection implements UpstreamConnection {
+    private final Socket socket;
+    private final DeadlineInputStream deadlineInput;
+    private final DataInputStream input;
+    private final OutputStream output;
+
+    /**
+ * Takes ownership of a connected socket.
+ */
+    TcpUpstreamConnection(Socket socket) throws IOException {
+        this.socket = socket;
+        this.deadlineInput = new DeadlineInputStream(socket);
+        this.input = new DataInputStream(new BufferedInputStream(deadlineInput));
+        this.output = socket.getOutputStream();
+    }
+
+    @Override
+    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source) throws IOException {
+        deadlineInput.expireIn(timeout);
+        byte[] bytes = upstreamQuery.bytes();
+        output.write(
+                ByteBuffer.allocate(2 + bytes.length)
+                        .putShort((short) bytes.length)
+                        .put(bytes)
+                        .array());
+        output.flush();
+        byte[] responseBytes = new byte[input.readUnsignedShort()];
+        input.readFully(responseBytes);
+        return upstreamQuery.parseResponse(responseBytes, responseBytes.length, source);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

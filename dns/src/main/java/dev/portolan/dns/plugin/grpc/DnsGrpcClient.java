@@ -1,0 +1,153 @@
+package dev.portolan.dns.plugin.grpc;
+
+import dev.portolan.dns.upstream.UpstreamTls;
+import dev.portolan.dns.wire.DnsPacket;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.TrustOptions;
+import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientResponse;
+import io.vertx.grpc.client.InvalidStatusException;
+import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.common.ServiceName;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A blocking client for {@code coredns.dns.DnsService/Query}. All calls run on one event loop, and calls to the same upstream share connections. Thread-safe.
+ */
+final class DnsGrpcClient implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(DnsGrpcClient.class);
+    private static final ServiceName SERVICE = ServiceName.create(DnsPacket.SERVICE);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final HttpClientOptions options;
+    private final int maxConnections;
+    private volatile Optional<RunningClient> client = Optional.empty();
+
+    private record RunningClient(Vertx vertx, GrpcClient grpc) {}
+
+    /**
+ * Creates a client that is not yet started.
+ * @param tls the TLS settings, or empty for plaintext
+ * @param maxConnections the connection limit per upstream
+ */
+    DnsGrpcClient(Optional<UpstreamTls> tls, int maxConnections) {
+        this.maxConnections = maxConnections;
+        this.options = new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2);
+        tls.ifPresentOrElse(
+                tlsSettings -> {
+                    options.setSsl(true)
+                            .setUseAlpn(true)
+                            .setTrustOptions(TrustOptions.wrap(tlsSettings.trustManager()));
+                    tlsSettings.keyManager().map(KeyCertOptions::wrap).ifPresent(options::setKeyCertOptions);
+                },
+                () -> options.setHttp2ClearTextUpgrade(false));
+    }
+
+    /**
+ * Starts the event loop. Must precede the first query.
+ */
+    void start() {
+        Vertx vertx =
+                Vertx.vertx(
+                        new VertxOptions()
+                                .setEventLoopPoolSize(1)
+                                .setFileSystemOptions(
+                                        new FileSystemOptions()
+                                                .setFileCachingEnabled(false)
+                                                .setClassPathResolvingEnabled(false)));
+        var pool = new PoolOptions().setHttp2MaxSize(maxConnections);
+        client =
+                Optional.of(
+                        new RunningClient(
+                                vertx,
+                                GrpcClient.client(vertx, vertx.createHttpClient(options, pool))));
+    }
+
+    /**
+ * Sends a DNS message and waits for the response.
+ * @return the response in wire format, or empty if the gRPC status is NOT_FOUND
+ * @throws IOException if the call fails or times out
+ */
+    Optional<byte[]> exchange(SocketAddress upstream, byte[] message, Duration timeout)
+            throws IOException {
+        RunningClient running = client.orElseThrow(() -> new IOException("closed"));
+        var response = new CompletableFuture<Buffer>();
+        running.vertx()
+                .runOnContext(_ ->
+                        call(running.grpc(), upstream, message, timeout)
+                                .onSuccess(response::complete)
+                                .onFailure(response::completeExceptionally));
+        try {
+            Buffer packet = response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Optional.of(DnsPacket.unwrap(packet.getBytes()));
+        } catch (TimeoutException e) {
+            throw new SocketTimeoutException("no answer within " + timeout.toMillis() + " ms");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNull(e.getCause());
+            if (cause instanceof InvalidStatusException status
+                    && status.actualStatus() == GrpcStatus.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw new IOException(cause.toString(), cause);
+        }
+    }
+
+    private static Future<Buffer> call(
+            GrpcClient grpc, SocketAddress upstream, byte[] message, Duration timeout) {
+        return Future.succeededFuture(upstream)
+                .compose(grpc::request)
+                .compose(request ->
+                        request.serviceName(SERVICE)
+                                .methodName(DnsPacket.METHOD)
+                                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                                .send(Buffer.buffer(DnsPacket.wrap(message))))
+                .compose(GrpcClientResponse::last);
+    }
+
+    /**
+ * Stops the event loop. Calls in flight fail.
+ */
+    @Override
+    public void close() throws InterruptedException {
+        Optional<RunningClient> running = client;
+        client = Optional.empty();
+        if (running.isPresent()) {
+            try {
+                running.get()
+                        .vertx()
+                        .close()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                log.warn("event=dns.grpc.close-failed", e);
+            }
+        }
+    }
+}

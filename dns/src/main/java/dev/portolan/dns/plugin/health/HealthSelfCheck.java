@@ -1,0 +1,95 @@
+package dev.portolan.dns.plugin.health;
+
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+/**
+ * Requests this process's own {@code /health} endpoint once a second and records the latency, which rises under overload.
+ */
+final class HealthSelfCheck {
+    private static final Logger log = LoggerFactory.getLogger(HealthSelfCheck.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int TIMEOUT_MILLIS = 5_000;
+
+    /**
+ * Histogram buckets from 0.25 ms to 2.5 s, in powers of ten.
+ */
+    private static final Duration[] BUCKETS =
+            IntStream.range(0, 5)
+                    .mapToObj(i -> Duration.ofNanos(250_000L * (long) Math.pow(10, i)))
+                    .toArray(Duration[]::new);
+
+    private final URI endpoint;
+    private final Timer duration;
+    private final Counter failures;
+
+    HealthSelfCheck(HttpEndpoint endpoint, MeterRegistry registry) {
+        InetAddress address = endpoint.address().getAddress();
+        InetAddress host = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
+        String literal = host.getHostAddress();
+        this.endpoint =
+                URI.create(
+                        "http://"
+                                + (literal.contains(":") ? "[" + literal + "]" : literal)
+                                + ":"
+                                + endpoint.address().getPort()
+                                + endpoint.path());
+        this.duration =
+                Timer.builder("coredns_health_request_duration")
+                        .description("Latency of the process's requests to its own health endpoint.")
+                        .serviceLevelObjectives(BUCKETS)
+                        .register(registry);
+        this.failures =
+                Counter.builder("coredns_health_request_failures")
+                        .description("Failed requests of the process to its own health endpoint.")
+                        .register(registry);
+    }
+
+    AutoCloseable start() {
+        Thread thread = Thread.ofVirtual().name("dns-health").start(this::run);
+        return thread::interrupt;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(INTERVAL);
+                long startNanos = System.nanoTime();
+                if (!probe()) {
+                    failures.increment();
+                }
+                duration.record(Duration.ofNanos(System.nanoTime() - startNanos));
+            }
+        } catch (InterruptedException e) {
+            log.debug("event=dns.health.check-ended url={}", endpoint);
+        }
+    }
+
+    private boolean probe() {
+        try {
+            var connection = (HttpURLConnection) endpoint.toURL().openConnection();
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
+            try (var body = connection.getInputStream()) {
+                body.readAllBytes();
+                return true;
+            }
+        } catch (IOException e) {
+            log.warn("event=dns.health.check-failed url={} detail={}", endpoint, e.toString());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.portolan.dns.plugin.k8s_external;
+
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.kubernetes.ExternalZoneResponder;
+import dev.portolan.dns.kubernetes.ServedCluster;
+import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.SetupInput;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.wire.DomainName;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Parses the Corefile directive {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless; fallthrough [ZONES...] }}.
+ */
+public final class K8sExternalSetup implements PluginSetup {
+    private static final int MAX_TTL_SECONDS = 3600;
+
+    @Override
+    public String name() {
+        return "k8s_external";
+    }
+
+    @Override
+    public Optional<Plugin> setUp(SetupInput input) {
+        Directive directive = input.singleDirective();
+        List<DomainName> zones = input.zonesOrBlock(directive.args());
+        String apex = "dns";
+        int ttl = 5;
+        boolean headless = false;
+        Optional<List<DomainName>> fallthrough = Optional.empty();
+        for (Directive line : directive.block()) {
+            switch (line.keyword()) {
+                case "apex" -> apex = line.singleArg();
+                case "ttl" -> {
+                    line.singleArg();
+                    ttl = DirectiveArguments.integer(line.args().getFirst(), 0, MAX_TTL_SECONDS);
+                }
+                case "headless" -> {
+                    if (!line.args().isEmpty()) {
+                        throw line.wrongArguments();
+                    }
+                    headless = true;
+                }
+                case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
+                default -> throw directive.unknownProperty(line);
+            }
+        }
+        return Optional.of(
+                new K8sExternalPlugin(
+                        new ExternalZoneResponder.Settings(zones, apex, ttl, headless),
+                        fallthrough,
+                        input.context().shared(ServedCluster.class)));
+    }
+}

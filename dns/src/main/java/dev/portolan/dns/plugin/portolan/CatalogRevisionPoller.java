@@ -1,0 +1,46 @@
+package dev.portolan.dns.plugin.portolan;
+
+import dev.portolan.dns.catalog.CatalogSource;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
+import dev.portolan.dns.plugin.ZoneChangeNotifier;
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.resource.Revision;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Polls the catalog revision once per second and reports the zones as changed when it advances, so that secondaries receive a NOTIFY.
+ */
+final class CatalogRevisionPoller {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final CatalogSource source;
+    private final List<DomainName> zones;
+    private final ZoneChangeNotifier notifier;
+    private Revision notifiedRevision = Revision.ZERO;
+
+    private CatalogRevisionPoller(CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
+        this.source = source;
+        this.zones = List.copyOf(zones);
+        this.notifier = notifier;
+    }
+
+    /**
+ * Starts polling until the result is closed.
+ */
+    static AutoCloseable start(CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
+        return PeriodicPluginTask.every(
+                POLL_INTERVAL, "dns-catalog-watch", new CatalogRevisionPoller(source, zones, notifier)::poll);
+    }
+
+    private void poll() {
+        source.current()
+                .map(catalog -> catalog.revision())
+                .filter(revision -> revision.isAfter(notifiedRevision))
+                .ifPresent(revision -> {
+                    notifiedRevision = revision;
+                    zones.forEach(notifier::publish);
+                });
+    }
+}

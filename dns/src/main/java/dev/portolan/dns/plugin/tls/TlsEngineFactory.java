@@ -1,0 +1,77 @@
+package dev.portolan.dns.plugin.tls;
+
+import dev.portolan.model.net.TlsIdentity;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * Creates server-side TLS engines. Uses BoringSSL if its native library is available, because its handshakes cost a fraction of the JDK's.
+ * @param boring the BoringSSL context, or empty to use the JDK
+ */
+record TlsEngineFactory(DnsTlsCredentials credentials, TlsClientAuthMode clients, Optional<SslContext> boring) {
+    private static final Logger log = LoggerFactory.getLogger(TlsEngineFactory.class);
+    private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+    /**
+ * Creates a factory for the fastest available TLS implementation.
+ * @throws IOException if the certificate type is not supported
+ */
+    static TlsEngineFactory of(DnsTlsCredentials credentials, TlsClientAuthMode clientAuth) throws IOException {
+        if (!OpenSsl.isAvailable()) {
+            log.info(
+                    "event=dns.tls.engine library=jdk detail=\"{}\"",
+                    OpenSsl.unavailabilityCause().toString());
+            return new TlsEngineFactory(credentials, clientAuth, Optional.empty());
+        }
+        return new TlsEngineFactory(credentials, clientAuth, Optional.of(createBoringSslContext(credentials, clientAuth)));
+    }
+
+    private static SslContext createBoringSslContext(DnsTlsCredentials credentials, TlsClientAuthMode clientAuth)
+            throws SSLException {
+        return SslContextBuilder.forServer(
+                        credentials.key().getPrivateKey(TlsIdentity.ALIAS),
+                        credentials.key().getCertificateChain(TlsIdentity.ALIAS))
+                .sslProvider(SslProvider.OPENSSL_REFCNT)
+                .protocols(PROTOCOLS)
+                .trustManager(credentials.trust())
+                .clientAuth(
+                        switch (clientAuth.requirement()) {
+                            case NONE -> ClientAuth.NONE;
+                            case OPTIONAL -> ClientAuth.OPTIONAL;
+                            case REQUIRED -> ClientAuth.REQUIRE;
+                        })
+                .build();
+    }
+
+    /**
+ * Creates the engine for one connection. The caller must release it if it is reference-counted.
+ */
+    SSLEngine newEngine() {
+        if (boring.isPresent()) {
+            return boring.get().newEngine(ByteBufAllocator.DEFAULT);
+        }
+        SSLEngine engine = credentials.context().createSSLEngine();
+        engine.setUseClientMode(false);
+        switch (clients.requirement()) {
+            case NONE -> {}
+            case OPTIONAL -> engine.setWantClientAuth(true);
+            case REQUIRED -> engine.setNeedClientAuth(true);
+        }
+        return engine;
+    }
+}

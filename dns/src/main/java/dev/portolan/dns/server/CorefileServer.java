@@ -1,0 +1,189 @@
+package dev.portolan.dns.server;
+
+import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.corefile.CorefileException;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.plugin.ServerContext;
+import dev.portolan.dns.plugin.PluginServices;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for reloads. Thread-safe.
+ */
+public final class CorefileServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CorefileServer.class);
+
+    private final PluginServices services;
+    private final int dnsPort;
+    private final String defaultHost;
+    private final ListenerSet listeners;
+    private List<AutoCloseable> tasks = List.of();
+    private HttpEndpointServer endpointServer;
+    private ServerContext context;
+
+    private CorefileServer(PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+            throws IOException {
+        this.services = services;
+        this.dnsPort = dnsPort;
+        this.defaultHost = defaultHost;
+        this.listeners = new ListenerSet(services, udp);
+        this.endpointServer = HttpEndpointServer.open(List.of());
+        this.context = new ServerContext();
+    }
+
+    /**
+ * Starts to serve a Corefile.
+ * @throws CorefileException with all errors in the Corefile
+ * @throws IOException if an address cannot be bound
+ */
+    public static CorefileServer start(
+            Corefile corefile, PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+            throws IOException {
+        var server = new CorefileServer(services, dnsPort, defaultHost, udp);
+        try {
+            server.reload(corefile);
+        } catch (IOException | RuntimeException e) {
+            server.close();
+            throw e;
+        }
+        return server;
+    }
+
+    /**
+ * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
+ */
+    public static List<CorefileProblem> check(Corefile corefile, PluginServices services, int dnsPort) {
+        try {
+            ServerPlanner.plan(corefile, services, dnsPort, "");
+            return List.of();
+        } catch (CorefileException e) {
+            return e.problems();
+        }
+    }
+
+    /**
+ * Switches to another Corefile, keeping the sockets that both use. If this fails, the old Corefile stays active.
+ * @throws CorefileException with all errors in the Corefile
+ * @throws IOException if an address cannot be bound
+ */
+    public synchronized void reload(Corefile corefile) throws IOException {
+        ServerPlan plan = ServerPlanner.plan(corefile, services, dnsPort, defaultHost);
+        boolean sameEndpoints = endpointKeys(plan.context()).equals(endpointKeys(context));
+        HttpEndpointServer previous = endpointServer;
+        if (!sameEndpoints) {
+            previous.close();
+            try {
+                endpointServer = HttpEndpointServer.open(plan.context().httpEndpoints());
+            } catch (IOException e) {
+                endpointServer = HttpEndpointServer.open(context.httpEndpoints());
+                throw e;
+            }
+        }
+        List<AutoCloseable> started = startTasks(plan.context().startupTasks());
+        try {
+            listeners.apply(plan);
+        } catch (IOException | RuntimeException e) {
+            stopTasks(started);
+            throw e;
+        }
+        stopTasks(tasks);
+        started.addAll(startTasks(plan.context().tasks()));
+        tasks = started;
+        context = plan.context();
+        endpointServer.updateContent(context.httpEndpoints());
+    }
+
+    /**
+ * Returns the settings that the plugins of the active Corefile registered.
+ */
+    public synchronized ServerContext context() {
+        return context;
+    }
+
+    /**
+ * Returns the bound address of each listener. Plain DNS uses the same port for UDP and TCP.
+ */
+    public synchronized Map<ListenAddress, InetSocketAddress> boundAddresses() {
+        return listeners.boundAddresses();
+    }
+
+    /**
+ * Returns the startup banner, with one line per zone, as in CoreDNS.
+ */
+    public synchronized String banner() {
+        StringBuilder text = new StringBuilder();
+        listeners.boundAddresses().entrySet().stream()
+                .sorted(Comparator.comparing(bound -> bound.getKey().toString()))
+                .forEach(bound -> {
+                    ListenAddress planned = bound.getKey();
+                    var actual =
+                            new ListenAddress(
+                                    planned.scheme(), planned.host(), bound.getValue().getPort());
+                    text.append(StartupBanner.of(actual, context.zones(planned.toString())));
+                });
+        return text.toString();
+    }
+
+    /**
+ * Returns an in-process responder for an address, or empty if it has no listener.
+ */
+    public synchronized Optional<InProcessResponder> inProcessResponder(ListenAddress address) {
+        return listeners.inProcessResponder(address);
+    }
+
+    /**
+ * Returns the addresses of the HTTP endpoints by plugin name.
+ */
+    public synchronized Map<String, InetSocketAddress> httpAddresses() {
+        return endpointServer.boundAddresses();
+    }
+
+    @Override
+    public synchronized void close() {
+        context.markStopping();
+        Duration lameduck = context.lameduck();
+        if (lameduck.isPositive()) {
+            try {
+                Thread.sleep(lameduck);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        listeners.close();
+        endpointServer.close();
+        stopTasks(tasks);
+        tasks = List.of();
+    }
+
+    private static List<AutoCloseable> startTasks(List<Supplier<AutoCloseable>> tasks) {
+        List<AutoCloseable> started = new ArrayList<>();
+        tasks.forEach(task -> started.add(task.get()));
+        return started;
+    }
+
+    private static void stopTasks(List<AutoCloseable> tasks) {
+        for (AutoCloseable task : tasks) {
+            try {
+                task.close();
+            } catch (Exception e) {
+                log.warn("event=dns.task.close-failed", e);
+            }
+        }
+    }
+
+    private static List<String> endpointKeys(ServerContext serverContext) {
+        return serverContext.httpEndpoints().stream().map(endpoint -> endpoint.plugin() + " " + endpoint.address()).toList();
+    }
+}

@@ -1,0 +1,150 @@
+package dev.portolan.dns.server;
+
+import dev.portolan.dns.plugin.WouldBlockSignal;
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.wire.QueryDecoder;
+import dev.portolan.dns.wire.Reply;
+import dev.portolan.dns.wire.ReplyEncoder;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.SocketAddress;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The query processing shared by DNS over HTTPS and gRPC. Answers on the calling event loop, and moves queries that may block to virtual threads.
+ */
+final class HttpQueryResponder {
+    /** The largest query, as over UDP. Every open stream may buffer one. */
+    static final int MAX_QUERY_BYTES = 4096;
+
+    /** The most bytes of replies that a connection may leave unread. */
+    private static final int MAX_UNSENT_BYTES = 1 << 20;
+
+    private final Map<HttpConnection, Integer> unsentBytes = new ConcurrentHashMap<>();
+    private final QueryResponder responder;
+    private final EncoderPool encoders;
+
+    HttpQueryResponder(QueryResponder responder, EncoderPool encoders) {
+        this.responder = responder;
+        this.encoders = encoders;
+    }
+
+    /**
+ * The outcome of a query.
+ */
+    sealed interface Result {
+        /**
+ * An encoded response and the reply that it encodes.
+ */
+        record Message(Buffer bytes, Reply reply) implements Result {}
+
+        /**
+ * A plugin dropped the query.
+ */
+        record NoResponse() implements Result {}
+
+        /**
+ * The request did not contain a valid DNS query.
+ */
+        record InvalidQuery() implements Result {}
+    }
+
+    /**
+ * Answers a query. The future never fails, and completes on the calling event loop.
+ */
+    Future<Result> answer(byte[] query, HttpConnection connection, MultiMap headers) {
+        long receivedNanos = System.nanoTime();
+        Optional<QueryResponder.RoutedQuery> maybeRouted =
+                responder.prepare(
+                        QueryDecoder.decode(query, query.length),
+                        address(connection.remoteAddress()),
+                        address(connection.localAddress()),
+                        DnsTransport.TCP,
+                        name -> Optional.ofNullable(headers.get(name)));
+        if (maybeRouted.isEmpty()) {
+            return Future.succeededFuture(new Result.InvalidQuery());
+        }
+        QueryResponder.RoutedQuery routed = maybeRouted.get();
+        if (!routed.mayBlock()) {
+            try {
+                return Future.succeededFuture(answer(routed, query.length, receivedNanos));
+            } catch (WouldBlockSignal e) {
+                return answerAsync(routed, query.length, receivedNanos);
+            }
+        }
+        return answerAsync(routed, query.length, receivedNanos);
+    }
+
+    /**
+     * Writes a reply, unless the connection has too many unread ones. Runs on its event loop.
+     *
+     * @param write ends the response; completes when the bytes have left or never will
+     * @return false if nothing was written
+     */
+    boolean trySend(
+            HttpConnection connection, Result.Message message, Supplier<Future<Void>> write) {
+        if (unsentBytes.getOrDefault(connection, 0) > MAX_UNSENT_BYTES) {
+            return false;
+        }
+        int bytes = message.bytes().length();
+        Future<Void> sent = write.get();
+        unsentBytes.merge(connection, bytes, Integer::sum);
+        sent.onComplete(_ ->
+                unsentBytes.computeIfPresent(
+                        connection, (_, total) -> total == bytes ? null : total - bytes));
+        return true;
+    }
+
+    private Future<Result> answerAsync(
+            QueryResponder.RoutedQuery routed, int requestBytes, long receivedNanos) {
+        Context context = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
+        // The limit on streams is not enough: a client can reset a stream while its query waits.
+        if (!responder.tryBeginWait(routed.connectionInfo().client())) {
+            return Future.succeededFuture(
+                    answer(routed.refused(QueryResponder.OVERLOADED), requestBytes, receivedNanos));
+        }
+        Promise<Result> promise = Promise.promise();
+        Thread.startVirtualThread(() -> {
+            try {
+                Result result = answer(routed, requestBytes, receivedNanos);
+                context.runOnContext(loop -> promise.complete(result));
+            } finally {
+                responder.endWait(routed.connectionInfo().client());
+            }
+        });
+        return promise.future();
+    }
+
+    private Result answer(QueryResponder.RoutedQuery routed, int requestBytes, long receivedNanos) {
+        Reply reply = responder.serve(routed);
+        ReplyEncoder encoder = encoders.acquire();
+        try {
+            int length =
+                    responder.encode(
+                            routed, reply, requestBytes, receivedNanos, DnsTransport.TCP, encoder);
+            return length == 0
+                    ? new Result.NoResponse()
+                    : new Result.Message(
+                            Buffer.buffer(length).appendBytes(encoder.buffer(), 0, length), reply);
+        } finally {
+            encoders.release(encoder);
+        }
+    }
+
+    private static InetSocketAddress address(SocketAddress address) {
+        return new InetSocketAddress(InetAddress.ofLiteral(address.hostAddress()), address.port());
+    }
+}

@@ -1,0 +1,69 @@
+package dev.portolan.dns.server;
+
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.wire.QueryDecoder;
+import dev.portolan.dns.wire.ReplyEncoder;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/**
+ * A responder that answers query packets like a listener, but without sockets and without applying {@link UdpSettings}. Calls may block. After the listener closes, its last configuration stays in use. Thread-safe.
+ */
+public final class InProcessResponder {
+    private final QueryResponder responder;
+    private final InetSocketAddress local;
+    private final EncoderPool encoders = new EncoderPool();
+
+    InProcessResponder(QueryResponder responder, InetSocketAddress local) {
+        this.responder = responder;
+        this.local = local;
+    }
+
+    /**
+ * A consumer of response messages.
+ */
+    @FunctionalInterface
+    public interface Output {
+        /**
+ * Receives one message, without the TCP length prefix.
+ * @param buffer valid only during this call
+ */
+        void write(byte[] buffer, int length) throws IOException;
+    }
+
+    /**
+ * Answers a query with at most one message, or with several for a zone transfer over TCP.
+ * @throws IOException if the output fails
+ */
+    public void answer(byte[] packet, InetSocketAddress client, DnsTransport transport, Output output)
+            throws IOException {
+        long receivedNanos = System.nanoTime();
+        ReplyEncoder encoder = encoders.acquire();
+        try {
+            QueryDecoder.Result decoded = QueryDecoder.decode(packet, packet.length);
+            Optional<QueryResponder.RoutedQuery> maybeRouted =
+                    responder.prepare(decoded, client, local, transport);
+            if (maybeRouted.isPresent() && transport == DnsTransport.TCP && maybeRouted.get().isTransfer()) {
+                responder.transfer(
+                        maybeRouted.get(),
+                        packet.length,
+                        receivedNanos,
+                        encoder,
+                        length -> output.write(encoder.buffer(), length));
+                return;
+            }
+            int length =
+                    maybeRouted.isEmpty()
+                            ? responder.encodeError(decoded, encoder)
+                            : responder.answer(
+                                    maybeRouted.get(), packet.length, receivedNanos, transport, encoder);
+            if (length > 0) {
+                output.write(encoder.buffer(), length);
+            }
+        } finally {
+            encoders.release(encoder);
+        }
+    }
+}

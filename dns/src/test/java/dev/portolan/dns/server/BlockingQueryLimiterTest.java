@@ -1,0 +1,26 @@
+package dev.portolan.dns.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.util.stream.IntStream;
+
+class BlockingQueryLimiterTest {
+    private final BlockingQueryLimiter limiter = new BlockingQueryLimiter(16);
+
+    @Test
+    void oneClientGetsAtMostSevenEighthsOfPermits() {
+        InetAddress busy = InetAddress.ofLiteral("192.0.2.1");
+        assertThat(flood(busy)).isEqualTo(14);
+        assertThat(flood(InetAddress.ofLiteral("192.0.2.2"))).isEqualTo(2);
+
+        limiter.release(busy);
+        assertThat(flood(busy)).isEqualTo(1);
+    }
+
+    private long flood(InetAddress client) {
+        return IntStream.range(0, 100).filter(_ -> limiter.tryAcquire(client)).count();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.portolan.dns.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.discovery.ClientLocation;
+import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.plugin.PluginServices;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/**
+ * Checks that reloads keep the bound addresses.
+ */
+@Timeout(60)
+class CorefileServerIT {
+    private CorefileServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        var services =
+                new PluginServices(
+                        Optional::empty,
+                        new ClientLocation.Outside(Optional.empty()),
+                        new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
+                        () -> Instant.EPOCH,
+                        new SplittableRandom(1));
+        server =
+                CorefileServer.start(
+                        corefile("whoami"), services, 0, "127.0.0.1", UdpSettings.DEFAULT);
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void changingUdpSocketCountKeepsAddress() throws IOException {
+        var bound = server.boundAddresses();
+        for (int sockets : new int[] {3, 1, 2}) {
+            server.reload(corefile("whoami\nmultisocket " + sockets));
+            assertThat(server.boundAddresses()).isEqualTo(bound);
+            for (int client = 0; client < 20; client++) {
+                assertThat(queryRcode()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void readinessReflectsReloadedCorefile() throws IOException {
+        var endpoint = server.httpAddresses().get("ready");
+        assertThat(readinessStatus()).isEqualTo(200);
+
+        server.reload(corefile("portolan"));
+
+        assertThat(server.httpAddresses()).containsEntry("ready", endpoint);
+        assertThat(readinessStatus()).isEqualTo(503);
+    }
+
+    private static Corefile corefile(String directives) {
+        return Corefile.parse(".:0 {\nready 127.0.0.1:0\n" + directives + "\n}\n");
+    }
+
+    private int queryRcode() throws IOException {
+        var resolver = new SimpleResolver("127.0.0.1");
+        resolver.setPort(server.boundAddresses().values().iterator().next().getPort());
+        resolver.setTimeout(Duration.ofSeconds(10));
+        return resolver.send(
+                        Message.newQuery(
+                                Record.newRecord(
+                                        Name.fromString("example.org."), Type.A, DClass.IN)))
+                .getRcode();
+    }
+
+    private int readinessStatus() throws IOException {
+        var endpoint =
+                URI.create("http://127.0.0.1:" + server.httpAddresses().get("ready").getPort() + "/ready");
+        return ((HttpURLConnection) endpoint.toURL().openConnection()).getResponseCode();
+    }
+}

@@ -1,0 +1,148 @@
+package dev.portolan.members;
+
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The labels and annotations that Portolan puts on the objects it manages in member clusters. They record ownership, fence stale writers, and show whether an object is up to date.
+ */
+public final class ManagedMetadata {
+    /** Label: the federation that an object belongs to. */
+    public static final String FEDERATION = "portolan.dev/federation";
+
+    /**
+ * Label of objects that Portolan generates without a template. The value is their purpose: {@code import} or {@code peers}.
+ */
+    public static final String DERIVED = "portolan.dev/derived";
+
+    /** Annotation: the revision of the template that was applied. */
+    public static final String REVISION = "portolan.dev/revision";
+
+    /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
+    public static final String SHARE = "portolan.dev/share";
+
+    /**
+ * Annotation: the Raft term of the leader that applied the object.
+ */
+    public static final String TERM = "portolan.dev/term";
+
+    /**
+ * Annotation: a digest of the applied manifest. The revision is not enough, because replica counts and storage class mappings change independently of the template.
+ */
+    public static final String CONTENT_DIGEST = "portolan.dev/content";
+
+    /**
+ * Annotation of ServiceExports and Services: selects the addresses that DNS returns for the service.
+ */
+    public static final String ANSWER = "portolan.dev/answer";
+
+    /**
+     * Annotation of exports and services: which members get no new clients ({@link ExportSettings}).
+     */
+    public static final String DRAINED = "portolan.dev/drained";
+
+    /** The server-side apply field manager. */
+    public static final String FIELD_MANAGER = "portolan";
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
+    private ManagedMetadata() {}
+
+    /**
+ * Returns true for Namespaces and default ServiceAccounts, which Portolan shares with the member's own users. Portolan adds fields to them but never deletes them.
+ */
+    public static boolean isShared(ResourceKey key) {
+        return key.type().equals(ResourceType.NAMESPACES)
+                || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                        && key.name().equals("default"));
+    }
+
+    /**
+ * Returns true for a ServiceImport, Service or EndpointSlice that Portolan generated for an imported service.
+ */
+    public static boolean isImport(Document object) {
+        return "import".equals(object.labels().get(DERIVED));
+    }
+
+    /**
+ * Returns true if the object has the label of the given federation.
+ */
+    public static boolean isManagedBy(Document object, FederationUid federation) {
+        return federation.value().equals(object.text("metadata", "labels", FEDERATION));
+    }
+
+    /**
+ * Returns true if the object has the label of a federation other than the given one.
+ */
+    public static boolean isManagedByOtherFederation(Document object, FederationUid federation) {
+        return object.has("metadata", "labels", FEDERATION) && !isManagedBy(object, federation);
+    }
+
+    /**
+ * Returns true if both objects have the same federation label. Terms and revisions are comparable only within a federation.
+ */
+    public static boolean haveSameFederation(Document first, Document second) {
+        return first.text("metadata", "labels", FEDERATION)
+                .equals(second.text("metadata", "labels", FEDERATION));
+    }
+
+    /**
+ * Returns the value of {@link #REVISION}; empty if it is missing or not a number.
+ */
+    public static Optional<Revision> revision(Document object) {
+        return numericAnnotation(object, REVISION).map(Revision::new);
+    }
+
+    /** Returns the value of {@link #SHARE}; empty if it is missing or not a number. */
+    public static Optional<Integer> share(Document object) {
+        return numericAnnotation(object, SHARE).map(share -> Math.clamp(share, 0, Integer.MAX_VALUE));
+    }
+
+    /**
+ * Returns the value of {@link #TERM}; empty if it is missing or not a number.
+ */
+    public static Optional<Term> term(Document object) {
+        return numericAnnotation(object, TERM).map(Term::new);
+    }
+
+    /**
+ * Returns a copy of the manifest with the federation label and the content digest added.
+ */
+    public static Document stamp(Document body, FederationUid federation) {
+        String digest = digest(body);
+        return body.edit(root -> {
+            root.withObject("/metadata/labels").put(FEDERATION, federation.value());
+            root.withObject("/metadata/annotations").put(CONTENT_DIGEST, digest);
+        });
+    }
+
+    private static String digest(Document content) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content.toBytes());
+            return HexFormat.of().formatHex(hash, 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /**
+ * Returns the value of {@link #CONTENT_DIGEST}, or an empty string.
+ */
+    public static String contentDigest(Document object) {
+        return object.text("metadata", "annotations", CONTENT_DIGEST);
+    }
+
+    private static Optional<Long> numericAnnotation(Document object, String annotation) {
+        String text = object.text("metadata", "annotations", annotation);
+        return NUMBER.matcher(text).matches() ? Optional.of(Long.valueOf(text)) : Optional.empty();
+    }
+}

@@ -1,0 +1,286 @@
+package dev.portolan.members.agent;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * The state machine of the member agent, which schedules heartbeats, latency probes and reports. Pure: {@link MemberAgent} executes its effects.
+ */
+final class AgentStateMachine {
+    /**
+ * The age, in probe cycles, at which a sample is no longer reported because the peer has stopped responding.
+ */
+    private static final int MAX_SAMPLE_AGE_PROBES = 20;
+
+    private final AgentTiming timing;
+
+    AgentStateMachine(AgentTiming timing) {
+        this.timing = timing;
+    }
+
+    /**
+ * The agent's state between steps.
+ * @param probeDue the time of each peer's next probe
+ * @param probesInFlight the peers with a probe in flight
+ * @param reachability the reachability of each peer
+ * @param lastReport the last report that was written
+ */
+    record State(
+            Map<ClusterName, LatencyPeer> peers,
+            Map<ClusterName, LatencyWindow> windows,
+            Map<ClusterName, Instant> probeDue,
+            Set<ClusterName> probesInFlight,
+            Instant heartbeatDue,
+            Instant peersDue,
+            Instant reportDue,
+            Map<ClusterName, PeerReachability> reachability,
+            AgentReport lastReport) {
+        State {
+            peers = Map.copyOf(peers);
+            windows = Map.copyOf(windows);
+            probeDue = Map.copyOf(probeDue);
+            probesInFlight = Set.copyOf(probesInFlight);
+            reachability = Map.copyOf(reachability);
+        }
+
+        State withReportDue(Instant at) {
+            return new State(
+                    peers, windows, probeDue, probesInFlight, heartbeatDue, peersDue, at, reachability, lastReport);
+        }
+
+        static State initial(Instant now) {
+            return new State(
+                    Map.of(),
+                    Map.of(),
+                    Map.of(),
+                    Set.of(),
+                    now,
+                    now,
+                    now,
+                    Map.of(),
+                    AgentReport.EMPTY);
+        }
+    }
+
+    sealed interface Input {}
+
+    record Tick() implements Input {}
+
+    record PeersRead(List<LatencyPeer> peers) implements Input {}
+
+    record ProbeSucceeded(ClusterName peer, double roundTripMillis) implements Input {}
+
+    record ProbeFailed(ClusterName peer) implements Input {}
+
+    record ProbeInconclusive(ClusterName peer) implements Input {}
+
+    record ReportWritten(AgentReport report) implements Input {}
+
+    sealed interface Effect {}
+
+    record RenewHeartbeat() implements Effect {}
+
+    record ReadPeers() implements Effect {}
+
+    record Probe(LatencyPeer peer) implements Effect {}
+
+    record WriteReport(AgentReport report) implements Effect {}
+
+    record Transition(State state, List<Effect> effects) {}
+
+    Transition step(State state, Input input, Instant now) {
+        return switch (input) {
+            case Tick() -> tick(state, now);
+            case PeersRead(List<LatencyPeer> peers) -> new Transition(withPeers(state, peers, now), List.of());
+            case ProbeSucceeded(ClusterName peer, double roundTripMillis) ->
+                    new Transition(recordLatency(state, peer, roundTripMillis, now), List.of());
+            case ProbeFailed(ClusterName peer) ->
+                    new Transition(
+                            completeProbe(state, peer, state.windows(), reachability -> reachability.afterProbe(false), now),
+                            List.of());
+            case ProbeInconclusive(ClusterName peer) ->
+                    new Transition(completeProbe(state, peer, state.windows(), reachability -> reachability, now), List.of());
+            case ReportWritten(AgentReport report) ->
+                    new Transition(
+                            new State(
+                                    state.peers(),
+                                    state.windows(),
+                                    state.probeDue(),
+                                    state.probesInFlight(),
+                                    state.heartbeatDue(),
+                                    state.peersDue(),
+                                    state.reportDue(),
+                                    state.reachability(),
+                                    report),
+                            List.of());
+        };
+    }
+
+    private Transition tick(State state, Instant now) {
+        List<Effect> effects = new ArrayList<>();
+        Instant heartbeatDue = state.heartbeatDue();
+        Instant peersDue = state.peersDue();
+        Instant reportDue = state.reportDue();
+        if (!now.isBefore(heartbeatDue)) {
+            effects.add(new RenewHeartbeat());
+            heartbeatDue = now.plus(timing.heartbeatInterval());
+        }
+        if (!now.isBefore(peersDue)) {
+            effects.add(new ReadPeers());
+            peersDue = now.plus(peerRetryInterval()); // a successful read reschedules this
+        }
+        if (!now.isBefore(reportDue)) {
+            AgentReport report = new AgentReport(samples(state, now), unreachablePeers(state));
+            if (hasChanged(state.lastReport(), report)) {
+                effects.add(new WriteReport(report));
+            }
+            reportDue = now.plus(timing.reportInterval());
+        }
+        Set<ClusterName> probesInFlight = new HashSet<>(state.probesInFlight());
+        new TreeMap<>(state.peers())
+                .forEach((name, peer) -> {
+                    if (!probesInFlight.contains(name)
+                            && !now.isBefore(state.probeDue().getOrDefault(name, now))) {
+                        effects.add(new Probe(peer));
+                        probesInFlight.add(name);
+                    }
+                });
+        return new Transition(
+                new State(
+                        state.peers(),
+                        state.windows(),
+                        state.probeDue(),
+                        probesInFlight,
+                        heartbeatDue,
+                        peersDue,
+                        reportDue,
+                        state.reachability(),
+                        state.lastReport()),
+                effects);
+    }
+
+    /**
+ * Returns the shorter interval at which the peer list is read while it is empty or unreadable, as it is just after joining.
+ */
+    private Duration peerRetryInterval() {
+        return timing.peerRefreshInterval().compareTo(timing.probeInterval()) < 0 ? timing.peerRefreshInterval() : timing.probeInterval();
+    }
+
+    private State withPeers(State state, List<LatencyPeer> peers, Instant now) {
+        Map<ClusterName, LatencyPeer> byName = new HashMap<>();
+        peers.forEach(peer -> byName.put(peer.name(), peer));
+        Map<ClusterName, LatencyWindow> windows = new HashMap<>(state.windows());
+        windows.keySet()
+                .removeIf(name ->
+                        !byName.containsKey(name)
+                                || !byName.get(name).equals(state.peers().get(name)));
+        Map<ClusterName, PeerReachability> reachability = new HashMap<>(state.reachability());
+        reachability.keySet().removeIf(name -> !byName.containsKey(name));
+        return new State(
+                byName,
+                windows,
+                state.probeDue(),
+                state.probesInFlight(),
+                state.heartbeatDue(),
+                now.plus(peers.isEmpty() ? peerRetryInterval() : timing.peerRefreshInterval()),
+                state.reportDue(),
+                reachability,
+                state.lastReport());
+    }
+
+    private State recordLatency(State state, ClusterName peer, double roundTripMillis, Instant now) {
+        Map<ClusterName, LatencyWindow> windows = new HashMap<>(state.windows());
+        if (state.peers().containsKey(peer)) {
+            windows.merge(
+                    peer,
+                    LatencyWindow.empty(timing.windowSize()).plus(roundTripMillis, now),
+                    (window, _) -> window.plus(roundTripMillis, now));
+        }
+        return completeProbe(state, peer, windows, reachability -> reachability.afterProbe(true), now);
+    }
+
+    /**
+ * Records the end of a probe. A change of reachability is reported immediately. So is a peer's first measurement, once no other first probe is in flight.
+ */
+    private State completeProbe(
+            State state,
+            ClusterName peer,
+            Map<ClusterName, LatencyWindow> windows,
+            UnaryOperator<PeerReachability> outcome,
+            Instant now) {
+        Map<ClusterName, Instant> probeDue = new HashMap<>(state.probeDue());
+        probeDue.put(peer, now.plus(timing.probeInterval()));
+        Set<ClusterName> probesInFlight = new HashSet<>(state.probesInFlight());
+        probesInFlight.remove(peer);
+        Map<ClusterName, PeerReachability> reachability = new HashMap<>(state.reachability());
+        if (state.peers().containsKey(peer)) {
+            reachability.put(peer, outcome.apply(reachability.getOrDefault(peer, PeerReachability.UNKNOWN)));
+        }
+        State after =
+                new State(
+                        state.peers(),
+                        windows,
+                        probeDue,
+                        probesInFlight,
+                        state.heartbeatDue(),
+                        state.peersDue(),
+                        state.reportDue(),
+                        reachability,
+                        state.lastReport());
+        return needsImmediateReport(after, now) ? after.withReportDue(now) : after;
+    }
+
+    private boolean needsImmediateReport(State state, Instant now) {
+        if (!unreachablePeers(state).equals(state.lastReport().unreachable())) {
+            return true;
+        }
+        if (!state.windows().keySet().containsAll(state.probesInFlight())) {
+            return false;
+        }
+        Set<ClusterName> reportedPeers = new HashSet<>();
+        state.lastReport().latency().forEach(sample -> reportedPeers.add(sample.to()));
+        return !reportedPeers.containsAll(state.windows().keySet())
+                && samples(state, now).stream().anyMatch(sample -> !reportedPeers.contains(sample.to()));
+    }
+
+    private static List<ClusterName> unreachablePeers(State state) {
+        return state.reachability().entrySet().stream()
+                .filter(peer -> peer.getValue().unreachable())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private List<LatencySample> samples(State state, Instant now) {
+        Instant oldest = now.minus(maxSampleAge());
+        List<LatencySample> samples = new ArrayList<>();
+        new TreeMap<>(state.windows())
+                .forEach((name, window) ->
+                        window.sample(name)
+                                .filter(sample -> sample.measuredAt().isAfter(oldest))
+                                .ifPresent(samples::add));
+        return samples;
+    }
+
+    private Duration maxSampleAge() {
+        return timing.probeInterval().plus(timing.requestTimeout()).multipliedBy(MAX_SAMPLE_AGE_PROBES);
+    }
+
+    /**
+ * Returns true for any difference, even jitter. The report is stored only in the member, and its timestamps show that probing continues.
+ */
+    private static boolean hasChanged(AgentReport before, AgentReport current) {
+        return !before.equals(current);
+    }
+}

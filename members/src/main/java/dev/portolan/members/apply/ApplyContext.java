@@ -1,0 +1,38 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.util.Map;
+
+/**
+ * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
+ * @param storageClasses the mapping from the federation's storage classes to the member's
+ * @param derivedObjects the objects that Portolan generates for the member, with federation label and digest
+ * @param liveObjects the member's objects that this federation manages
+ * @param replicaCounts the replica counts of each workload in all Ready members
+ * @param adoptionAllowed whether objects of other federations may be adopted
+ */
+public record ApplyContext(
+        ClusterName member,
+        Map<String, String> storageClasses,
+        DesiredState desiredState,
+        Map<ResourceKey, Document> derivedObjects,
+        Map<ResourceKey, Document> liveObjects,
+        Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts,
+        MemberFacts facts,
+        boolean adoptionAllowed) {
+    public ApplyContext {
+        storageClasses = Map.copyOf(storageClasses);
+        derivedObjects = ImmutableCopy.of(derivedObjects);
+        liveObjects = ImmutableCopy.of(liveObjects);
+        replicaCounts = ImmutableCopy.of(replicaCounts);
+    }
+
+    ApplyContext withLiveObjects(Map<ResourceKey, Document> newLiveObjects) {
+        return new ApplyContext(
+                member, storageClasses, desiredState, derivedObjects, newLiveObjects, replicaCounts, facts, adoptionAllowed);
+    }
+}

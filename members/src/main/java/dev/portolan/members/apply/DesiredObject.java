@@ -1,0 +1,87 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A template (an object stored in the control cluster) and the member clusters to which it must be propagated.
+ * @param asked the replicas requested across the federation; 0 for objects without pods
+ * @param shares the replicas assigned to each target member; 0 for objects without replicas
+ */
+public record DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
+    private static final Set<ResourceType> SCALABLE_TYPES =
+            Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS);
+    private static final Set<ResourceType> WORKLOAD_TYPES =
+            Set.of(
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.REPLICA_SETS,
+                    ResourceType.DAEMON_SETS,
+                    ResourceType.JOBS);
+
+    public DesiredObject {
+        shares = Map.copyOf(shares);
+    }
+
+    public ResourceKey key() {
+        return template.key();
+    }
+
+    /** Returns true if the copy was made from an earlier template of the same name. */
+    public boolean isNewerThan(Document copy) {
+        return ManagedMetadata.revision(copy).filter(template.created()::isAfter).isPresent();
+    }
+
+    /**
+ * Returns true if the template is of a type that runs pods.
+ */
+    public boolean isWorkload() {
+        return isWorkload(key().type());
+    }
+
+    /**
+ * Returns true if objects of the type run pods.
+ */
+    public static boolean isWorkload(ResourceType type) {
+        return WORKLOAD_TYPES.contains(type);
+    }
+
+    /**
+ * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy before it starts the new one.
+ */
+    boolean hasSingleWriter() {
+        Document content = template.content();
+        if (!content.items("spec", "volumeClaimTemplates").isEmpty()) {
+            return true;
+        }
+        return content.items("spec", "template", "spec", "volumes").stream()
+                .anyMatch(volume -> volume.has("persistentVolumeClaim"));
+    }
+
+    /**
+ * Renders the manifest for a member, with all {@link ManagedMetadata} except the term, which is added on write.
+ */
+    public Document render(StorageClassMap classes, int replicas, FederationUid federation) {
+        Document content = classes.applyTo(TemplateSanitizer.sanitize(template.content()));
+        Document scaled =
+                SCALABLE_TYPES.contains(key().type())
+                        ? content.edit(root -> {
+                            root.withObject("/spec").put("replicas", replicas);
+                            root.withObject("/metadata/annotations")
+                                    .put(ManagedMetadata.SHARE, Integer.toString(replicas));
+                        })
+                        : content;
+        return ManagedMetadata.stamp(scaled, federation)
+                .edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.REVISION, template.revision().toString()));
+    }
+}

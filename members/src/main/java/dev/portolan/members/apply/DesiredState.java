@@ -1,0 +1,145 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ReservationAnnotation;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The objects that all member clusters should have according to the current Placements. Immutable.
+ * @param byKey the placed templates and their dependencies
+ * @param templateExists tests whether a template exists, placed or not
+ * @param namespaces the Namespace objects of the templates in {@code byKey}
+ * @param holds the namespaces in which applies or deletes are suspended
+ */
+public record DesiredState(
+        Map<ResourceKey, DesiredObject> byKey,
+        Predicate<ResourceKey> templateExists,
+        Map<Namespace, StoredObject> namespaces,
+        NamespaceHolds holds) {
+    public DesiredState {
+        byKey = ImmutableCopy.of(byKey);
+        namespaces = Map.copyOf(namespaces);
+    }
+
+    /**
+ * Creates a desired state without Namespace objects or holds.
+ */
+    public DesiredState(Map<ResourceKey, DesiredObject> byKey, Predicate<ResourceKey> templateExists) {
+        this(byKey, templateExists, Map.of());
+    }
+
+    public DesiredState(
+            Map<ResourceKey, DesiredObject> byKey,
+            Predicate<ResourceKey> templateExists,
+            Map<Namespace, StoredObject> namespaces) {
+        this(byKey, templateExists, namespaces, NamespaceHolds.NONE);
+    }
+
+    public DesiredState withHolds(NamespaceHolds newHolds) {
+        return new DesiredState(byKey, templateExists, namespaces, newHolds);
+    }
+
+    /**
+ * Merges the Placements. A template that is both placed and a dependency goes to the union of the members. Templates that no longer exist are skipped.
+ * @param definitions the CustomResourceDefinitions stored in the control cluster
+ */
+    public static DesiredState of(
+            List<Placement> placements,
+            List<Document> definitions,
+            Function<ResourceKey, Optional<StoredObject>> templates) {
+        Map<ResourceKey, DesiredObject> byKey = new TreeMap<>();
+        for (Placement placement : placements) {
+            Map<ClusterName, Integer> shares = new HashMap<>();
+            for (ClusterReplicas share : placement.spec().clusters()) {
+                shares.put(share.cluster(), share.replicas());
+            }
+            ResourceKey workload = workloadKey(placement, definitions);
+            templates
+                    .apply(workload)
+                    .filter(template -> ReservationAnnotation.expiry(template.content()).isEmpty())
+                    .ifPresent(template -> add(byKey, template, requestedReplicas(placement), shares));
+            for (Placement.Dependency dependency : placement.spec().dependencies()) {
+                templates
+                        .apply(dependency.key(placement.namespace()))
+                        .filter(template -> !template.key().equals(workload))
+                        .ifPresent(template -> add(byKey, template, 0, withZeroReplicas(shares)));
+            }
+        }
+        byKey.keySet().removeIf(key -> key.namespace().equals(Namespace.SYSTEM));
+        Map<Namespace, StoredObject> namespaces = new HashMap<>();
+        byKey.keySet().stream()
+                .map(ResourceKey::namespace)
+                .distinct()
+                .forEach(namespace ->
+                        templates
+                                .apply(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                                .ifPresent(template -> namespaces.put(namespace, template)));
+        return new DesiredState(byKey, key -> templates.apply(key).isPresent(), namespaces);
+    }
+
+    /**
+ * Returns the replica count that a move must preserve. Unplaced replicas normally keep running on their old member. After a preemption the result is 0, so that only assigned replicas remain.
+ */
+    private static int requestedReplicas(Placement placement) {
+        return placement.status().preempted() > 0 ? 0 : placement.spec().replicas();
+    }
+
+    /** Returns the types of all placed objects. A member may hold leftovers of any of them. */
+    public Set<ResourceType> types() {
+        return byKey.keySet().stream().map(ResourceKey::type).collect(Collectors.toSet());
+    }
+
+    /**
+ * Returns the key of the template that a Placement refers to.
+ */
+    public static ResourceKey workloadKey(Placement placement, List<Document> definitions) {
+        Placement.Target target = placement.spec().workload();
+        return new ResourceKey(
+                ResourceTypeResolver.resolve(target.apiVersion(), target.kind(), definitions),
+                placement.namespace(),
+                target.name());
+    }
+
+    /**
+ * Returns the targets of a dependency: the members of its workload, with zero replicas each.
+ */
+    private static Map<ClusterName, Integer> withZeroReplicas(Map<ClusterName, Integer> shares) {
+        Map<ClusterName, Integer> targets = new HashMap<>();
+        shares.keySet().forEach(cluster -> targets.put(cluster, 0));
+        return targets;
+    }
+
+    private static void add(
+            Map<ResourceKey, DesiredObject> byKey,
+            StoredObject template,
+            int requestedReplicas,
+            Map<ClusterName, Integer> shares) {
+        byKey.merge(
+                template.key(),
+                new DesiredObject(template, requestedReplicas, shares),
+                (existing, added) -> {
+                    Map<ClusterName, Integer> merged = new HashMap<>(existing.shares());
+                    added.shares()
+                            .forEach(
+                                    (cluster, replicas) -> merged.merge(cluster, replicas, Math::max));
+                    return new DesiredObject(template, Math.max(existing.asked(), added.asked()), merged);
+                });
+    }
+}

@@ -1,0 +1,257 @@
+package dev.portolan.members.connect;
+
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The connections to all member clusters. A connection is reopened when the endpoint or credentials change, and closed when the MemberCluster is deleted. Thread-safe.
+ */
+public final class MemberConnectionRegistry implements MemberPort, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberConnectionRegistry.class);
+
+    private final ResourceStore store;
+    private final MemberClientFactory clients;
+    private final Function<ClusterName, TunnelProxy> tunnels;
+    private final MembersOptions options;
+    private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
+
+    /**
+ * Creates a registry that is empty until the first {@link #refresh}.
+ */
+    public MemberConnectionRegistry(
+            ResourceStore store,
+            MemberClientFactory clients,
+            Function<ClusterName, TunnelProxy> tunnels,
+            MembersOptions options) {
+        this.tunnels = tunnels;
+        this.store = store;
+        this.clients = clients;
+        this.options = options;
+    }
+
+    /**
+ * The connection state of one member.
+ */
+    public sealed interface Entry {
+        /**
+ * Returns the fingerprint of the settings behind this entry. If it changes, the entry is replaced.
+ */
+        ConnectionFingerprint fingerprint();
+    }
+
+    /**
+ * A member with a client. Clients connect lazily, so the member may still be unreachable.
+ */
+    public record Open(MemberConnection connection, ConnectionFingerprint fingerprint) implements Entry {}
+
+    /**
+ * A member for which no client can be created.
+ * @param reason the reason of the Ready condition and the event
+ * @param message the explanation for the operator
+ */
+    public record Unusable(Reason reason, String message, ConnectionFingerprint fingerprint) implements Entry {}
+
+    /**
+ * The reasons for a missing connection. The names appear in conditions and events.
+ */
+    public enum Reason {
+        AwaitingAgent,
+        CredentialsInvalid,
+        KubeconfigInvalid
+    }
+
+    /**
+ * Reconciles the connections with the MemberClusters and Secrets in the local store.
+ * @param beforeClose called with a member's name before its entry is replaced or removed
+ */
+    public synchronized void refresh(Consumer<ClusterName> beforeClose) {
+        Map<ClusterName, StoredObject> storedMembers = new TreeMap<>();
+        for (StoredObject object :
+                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+            parseName(object).ifPresent(name -> storedMembers.put(name, object));
+        }
+        for (ClusterName member : new TreeSet<>(entries.keySet())) {
+            if (!storedMembers.containsKey(member)) {
+                beforeClose.accept(member);
+                close(member, entries.remove(member));
+            }
+        }
+        storedMembers.forEach((name, object) -> refresh(name, object.content(), beforeClose));
+    }
+
+    private void refresh(ClusterName name, Document object, Consumer<ClusterName> beforeClose) {
+        Optional<StoredObject> secret = credentialsSecret(object);
+        ConnectionFingerprint fingerprint = ConnectionFingerprint.of(object, secret.map(StoredObject::content));
+        Entry existing = entries.get(name);
+        if (existing == null || !existing.fingerprint().equals(fingerprint)) {
+            if (existing != null) {
+                beforeClose.accept(name);
+            }
+            close(name, existing);
+            entries.put(name, open(name, object, secret, fingerprint));
+        }
+    }
+
+    private Entry open(
+            ClusterName name, Document object, Optional<StoredObject> secret, ConnectionFingerprint fingerprint) {
+        try {
+            MemberCluster.Spec spec = MemberCluster.read(object).spec();
+            if (spec.credentialsRef().isEmpty()) {
+                return unusable(
+                        "spec.credentialsRef is missing: name a Secret with token and ca.crt, or"
+                                + " with kubeconfig",
+                        fingerprint);
+            }
+            if (secret.isEmpty()) {
+                var reference = spec.credentialsRef().get();
+                return unusable(
+                        "Secret "
+                                + reference.namespace()
+                                + "/"
+                                + reference.name()
+                                + " does not exist",
+                        fingerprint);
+            }
+            boolean pull = spec.mode() == ConnectionMode.Pull;
+            if (pull && !new SecretData(secret.get().content()).has(MemberToken.TOKEN_KEY)) {
+                return new Unusable(
+                        Reason.AwaitingAgent,
+                        "the agent has not registered yet; if this lasts, read `kubectl -n"
+                                + " portolan-system logs deployment/portolan-agent` in the member",
+                        fingerprint);
+            }
+            return switch (MemberAccess.parse(spec, secret.get().content())) {
+                case MemberAccess.Unusable(Reason reason, String message) ->
+                        new Unusable(reason, message, fingerprint);
+                case MemberAccess.Usable(MemberAccess access) ->
+                        new Open(
+                                new MemberConnection(
+                                        name,
+                                        pull
+                                                ? clients.open(
+                                                        access.endpoint(),
+                                                        access.credentials(),
+                                                        tunnels.apply(name))
+                                                : clients.open(
+                                                        access.endpoint(), access.credentials()),
+                                        options.requestTimeout()),
+                                fingerprint);
+            };
+        } catch (DocumentException e) {
+            return unusable(String.valueOf(e.getMessage()), fingerprint);
+        } catch (KubernetesClientException | IllegalArgumentException e) {
+            return unusable("endpoint or credentials cannot be used: " + e.getMessage(), fingerprint);
+        }
+    }
+
+    private static Unusable unusable(String message, ConnectionFingerprint fingerprint) {
+        return new Unusable(Reason.CredentialsInvalid, message, fingerprint);
+    }
+
+    private Optional<StoredObject> credentialsSecret(Document object) {
+        String secretName = object.text("spec", "credentialsRef", "name");
+        if (secretName.isEmpty()) {
+            return Optional.empty();
+        }
+        Namespace namespace = Namespace.of(object.text("spec", "credentialsRef", "namespace"));
+        return store.get(new ResourceKey(ResourceType.SECRETS, namespace, secretName), ReadConsistency.LOCAL);
+    }
+
+    private static Optional<ClusterName> parseName(StoredObject object) {
+        try {
+            return Optional.of(new ClusterName(object.key().name()));
+        } catch (IllegalArgumentException e) {
+            return Optional
+                    .empty(); // admission rejects such names, so this is not a valid member
+        }
+    }
+
+    private static void close(ClusterName name, @org.jspecify.annotations.Nullable Entry entry) {
+        if (entry instanceof Open open) {
+            LOG.info("event=member-connection-closed member={}", name);
+            open.connection().close();
+        }
+    }
+
+    /**
+ * Returns the names of all members, including unusable ones.
+ */
+    public Set<ClusterName> names() {
+        return new TreeSet<>(entries.keySet());
+    }
+
+    public Optional<Entry> find(ClusterName member) {
+        return Optional.ofNullable(entries.get(member));
+    }
+
+    @Override
+    public Optional<Document> get(ClusterName member, ResourceKey key) {
+        return connection(member).get(key);
+    }
+
+    @Override
+    public List<Document> list(
+            ClusterName member,
+            ResourceType type,
+            Namespace namespace,
+            Map<String, String> labels) {
+        return connection(member).list(type, namespace, labels);
+    }
+
+    @Override
+    public Document apply(ClusterName member, Document object, Term term) {
+        return connection(member).apply(object, term, MemberConnection.WriteGuard.NONE);
+    }
+
+    @Override
+    public void delete(ClusterName member, ResourceKey key, Term term) {
+        connection(member).delete(key, term, MemberConnection.WriteGuard.NONE);
+    }
+
+    private MemberConnection connection(ClusterName member) {
+        return switch (entries.get(member)) {
+            case Open open -> open.connection();
+            case Unusable unusable ->
+                    throw new MemberException(
+                            member, MemberException.Reason.UNREACHABLE, unusable.message());
+            case null ->
+                    throw new MemberException(
+                            member, MemberException.Reason.UNREACHABLE, "no such MemberCluster");
+        };
+    }
+
+    @Override
+    public synchronized void close() {
+        for (ClusterName name : names()) {
+            close(name, entries.remove(name));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.portolan.members.observe;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The memory budget of one member cluster's informer caches. A namespace whose usage across all members reaches half of this budget is <i>truncated</i>: the caches of its large types stop growing, so that other namespaces can still be observed. Thread-safe.
+ */
+final class InformerCacheBudget {
+    /**
+ * The overhead of an object's key and of its map entries in the cache and in snapshots.
+ */
+    private static final int BYTES_PER_OBJECT = 256;
+
+    /**
+     * Each type may grow to this fraction even in a truncated namespace, so that pods do not hide
+     * workloads or claims. The members share this reserve.
+     */
+    private static final int RESERVED_FRACTION = 32;
+
+    private record Account(Namespace namespace, ResourceType type) {}
+
+    private final long maxBytes;
+    private final FleetCacheUsage fleetUsage;
+
+    // guarded by this
+    private final Map<Namespace, Long> bytesByNamespace = new HashMap<>();
+    private final Map<Account, Long> bytesByType = new HashMap<>();
+    private final Map<Namespace, Long> bytesAtTruncation = new HashMap<>();
+    private long usedBytes;
+
+    enum Admission {
+        ACCEPTED,
+        NAMESPACE_FULL,
+        MEMBER_FULL
+    }
+
+    InformerCacheBudget(long maxBytes, FleetCacheUsage fleetUsage) {
+        this.fleetUsage = fleetUsage;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+ * Charges a change to the budget if it fits; null means an absent object. Shrinking always fits.
+ */
+    synchronized Admission tryReplace(
+            ResourceKey key, @Nullable Document before, @Nullable Document after) {
+        long growthBytes = bytes(key, after) - bytes(key, before);
+        if (growthBytes == 0) {
+            return Admission.ACCEPTED;
+        }
+        var account = new Account(key.namespace(), key.type());
+        if (growthBytes > 0 && exceedsShare(account, growthBytes)) {
+            bytesAtTruncation.merge(key.namespace(), bytesOf(key.namespace()), Math::max);
+            return Admission.NAMESPACE_FULL;
+        }
+        if (usedBytes + growthBytes > maxBytes) {
+            return Admission.MEMBER_FULL;
+        }
+        usedBytes += growthBytes;
+        fleetUsage.update(key.namespace(), bytesOf(key.namespace()), bytesOf(key.namespace()) + growthBytes);
+        bytesByNamespace.merge(key.namespace(), growthBytes, InformerCacheBudget::sumUnlessZero);
+        bytesByType.merge(account, growthBytes, InformerCacheBudget::sumUnlessZero);
+        return Admission.ACCEPTED;
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    /**
+ * Returns the namespaces for which the caches have dropped a change.
+ */
+    synchronized Set<Namespace> truncatedNamespaces() {
+        return Set.copyOf(bytesAtTruncation.keySet());
+    }
+
+    /**
+     * Returns true if a truncated namespace has shrunk by a quarter in this member, or to a quarter
+     * of its share in all members. The second threshold is low so that one member's relist does not
+     * trigger the next.
+     */
+    synchronized boolean shouldRelist() {
+        return bytesAtTruncation.entrySet().stream()
+                .anyMatch(truncated ->
+                        bytesOf(truncated.getKey()) < truncated.getValue() * 3 / 4
+                                || fleetUsage.of(truncated.getKey()).bytes()
+                                        < namespaceShareBytes() / 4);
+    }
+
+    private boolean exceedsShare(Account account, long growthBytes) {
+        FleetCacheUsage.Usage usage = fleetUsage.of(account.namespace());
+        long reservedBytes = maxBytes / RESERVED_FRACTION / Math.max(1, usage.members());
+        return !account.namespace().isNone()
+                && usage.bytes() + growthBytes > namespaceShareBytes()
+                && bytesByType.getOrDefault(account, 0L) + growthBytes > reservedBytes;
+    }
+
+    private long namespaceShareBytes() {
+        return maxBytes / 2;
+    }
+
+    private long bytesOf(Namespace namespace) {
+        return bytesByNamespace.getOrDefault(namespace, 0L);
+    }
+
+    private static @Nullable Long sumUnlessZero(long first, long second) {
+        return first + second == 0 ? null : first + second;
+    }
+
+    private static long bytes(ResourceKey key, @Nullable Document object) {
+        return object == null
+                ? 0
+                : BYTES_PER_OBJECT
+                        + object.treeBytes()
+                        + key.name().length()
+                        + key.namespace().name().length();
+    }
+}

@@ -1,0 +1,161 @@
+package dev.portolan.members.report;
+
+import dev.portolan.members.ExportSettings;
+import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.NamespaceHolds;
+import dev.portolan.members.apply.ResourceTypeResolver;
+import dev.portolan.members.imports.MergedExport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The parsed control cluster objects that the member loops work from. They are read from the local store, not atomically across types. Immutable.
+ * @param statusTemplates all objects of the types whose status is aggregated, placed or not
+ * @param exports the settings of each federation-wide ServiceExport
+ * @param serviceObjects the stored MemberServices
+ * @param externalNames the services that are of type ExternalName in a member
+ * @param exported the services available for import
+ */
+public record FederationSnapshot(
+        Map<ClusterName, Member> members,
+        Map<ResourceKey, StoredPlacement> placements,
+        DesiredState intents,
+        List<StoredObject> statusTemplates,
+        Map<ServiceRef, ExportSettings> exports,
+        List<StoredObject> exportObjects,
+        List<StoredObject> importObjects,
+        List<StoredObject> serviceObjects,
+        Set<ServiceRef> externalNames,
+        List<MergedExport> exported) {
+    private static final Logger LOG = LoggerFactory.getLogger(FederationSnapshot.class);
+
+    /**
+ * The memory budget for the propagated copies of one namespace. Its imports have a separate budget of the same size.
+ */
+    public static final long MEMORY_PER_NAMESPACE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+    /**
+ * A MemberCluster in stored and parsed form.
+ */
+    public record Member(StoredObject object, MemberCluster cluster) {}
+
+    /**
+ * A Placement in stored and parsed form.
+ * @param workload the key of the placed object
+ */
+    public record StoredPlacement(StoredObject object, Placement placement, ResourceKey workload) {}
+
+    public static FederationSnapshot read(ResourceStore store) {
+        Map<ClusterName, Member> members = new TreeMap<>();
+        for (StoredObject object : listAll(store, ResourceType.MEMBER_CLUSTERS)) {
+            tryParse(object, MemberCluster::read)
+                    .forEach(cluster -> members.put(cluster.name(), new Member(object, cluster)));
+        }
+        List<Document> definitions =
+                listAll(store, ResourceTypeResolver.CRDS).stream().map(StoredObject::content).toList();
+        Map<ResourceKey, StoredPlacement> placements = new LinkedHashMap<>();
+        Set<Namespace> unreadable = new HashSet<>();
+        for (StoredObject object : listAll(store, ResourceType.PLACEMENTS)) {
+            tryParse(object, Placement::read)
+                    .forEach(placement ->
+                            placements.put(
+                                    object.key(),
+                                    new StoredPlacement(
+                                            object,
+                                            placement,
+                                            DesiredState.workloadKey(placement, definitions))));
+            if (!placements.containsKey(object.key())) {
+                unreadable.add(object.key().namespace());
+            }
+        }
+        List<StoredObject> exportObjects = listAll(store, ResourceType.SERVICE_EXPORTS);
+        Map<ServiceRef, ExportSettings> exports = new HashMap<>();
+        Map<ServiceRef, Instant> exportedSince = new HashMap<>();
+        for (StoredObject export : exportObjects) {
+            ServiceRef ref = new ServiceRef(export.key().namespace(), export.key().name());
+            exports.put(
+                    ref,
+                    tryParse(export, ExportSettings::of).stream().findAny().orElse(ExportSettings.NONE));
+            exportedSince.put(
+                    ref,
+                    tryParse(export, Document::createdAt).stream()
+                            .flatMap(Optional::stream)
+                            .findAny()
+                            .orElse(Instant.EPOCH));
+        }
+        List<StoredObject> serviceObjects = listAll(store, ResourceType.MEMBER_SERVICES);
+        List<MergedExport.ReportedService> services = new ArrayList<>();
+        Set<ServiceRef> externalNames = new HashSet<>();
+        for (StoredObject object : serviceObjects) {
+            for (MemberService service : tryParse(object, MemberService::read)) {
+                services.add(new MergedExport.ReportedService(object.created(), service));
+                if (service.spec().externalName()) {
+                    externalNames.add(
+                            new ServiceRef(service.namespace(), service.spec().service()));
+                }
+            }
+        }
+        DesiredState desiredState =
+                DesiredState.of(
+                        placements.values().stream().map(StoredPlacement::placement).toList(),
+                        definitions,
+                        key -> store.get(key, ReadConsistency.LOCAL));
+        return new FederationSnapshot(
+                members,
+                placements,
+                desiredState.withHolds(
+                        NamespaceHolds.of(
+                                unreadable, desiredState.byKey().values(), MEMORY_PER_NAMESPACE_BYTES)),
+                TemplateStatusAggregator.TYPES.stream().flatMap(type -> listAll(store, type).stream()).toList(),
+                exports,
+                exportObjects,
+                listAll(store, ResourceType.SERVICE_IMPORTS),
+                serviceObjects,
+                externalNames,
+                MergedExport.of(exportedSince, services));
+    }
+
+    private static List<StoredObject> listAll(ResourceStore store, ResourceType type) {
+        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
+    }
+
+    /**
+ * Returns the parsed object as a singleton list. An object that passed admission but cannot be parsed is logged, and the list is empty.
+ */
+    private static <T> List<T> tryParse(StoredObject object, Function<Document, T> reader) {
+        try {
+            return List.of(reader.apply(object.content()));
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "event=object-unreadable object=\"{}\" reason=\"{}\"",
+                    object.key(),
+                    e.getMessage());
+            return List.of();
+        }
+    }
+}

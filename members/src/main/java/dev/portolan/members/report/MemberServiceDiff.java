@@ -1,0 +1,146 @@
+package dev.portolan.members.report;
+
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.service.MemberService;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Computes the writes that update the stored MemberServices from the members' views. Pure.
+ * 
+ * <p>An unreachable member keeps its MemberServices. Its conditions show the outage, and a reporting failure must never leave a DNS name without addresses.
+ */
+final class MemberServiceDiff {
+    static final String API_VERSION = "portolan.dev/v1alpha1";
+
+    private MemberServiceDiff() {}
+
+    /**
+ * @param members all current members; the MemberServices of other clusters are deleted
+ */
+    static List<Write> writes(
+            List<StoredObject> stored,
+            Map<ClusterName, MemberView> views,
+            Set<ClusterName> members,
+            ServiceReportBudget budget,
+            Instant now) {
+        Map<ResourceKey, MemberService> reportedByKey = new TreeMap<>();
+        views.values().stream()
+                .filter(view -> view.observed() && members.contains(view.member()))
+                .forEach(view ->
+                        view.services()
+                                .values()
+                                .forEach(service ->
+                                        reportedByKey.put(
+                                                MemberService.key(
+                                                        service.namespace(),
+                                                        service.spec().service(),
+                                                        service.spec().cluster()),
+                                                service)));
+        List<Write> writes = new ArrayList<>();
+        Map<ResourceKey, StoredService> storedByKey = new HashMap<>();
+        for (StoredObject object : stored) {
+            MemberService service;
+            try {
+                service = MemberService.read(object.content());
+            } catch (DocumentException | IllegalArgumentException e) {
+                // FederationSnapshot has logged the parse error. Replace the object with the
+                // member's report.
+                MemberService reported = reportedByKey.remove(object.key());
+                if (reported != null) {
+                    writes.add(
+                            Write.update(
+                                    object.key(),
+                                    toDocument(
+                                            object.key(),
+                                            withServingSince(Optional.empty(), reported, now),
+                                            now),
+                                    object.revision()));
+                }
+                continue;
+            }
+            storedByKey.put(object.key(), new StoredService(object, service));
+            budget.addStored(service);
+            ClusterName cluster = service.spec().cluster();
+            boolean observed = views.containsKey(cluster) && views.get(cluster).observed();
+            if (!members.contains(cluster) || (observed && !reportedByKey.containsKey(object.key()))) {
+                writes.add(Write.delete(object.key(), object.revision()));
+            }
+        }
+        reportedByKey.forEach((key, reported) -> {
+            Optional<StoredService> before = Optional.ofNullable(storedByKey.get(key));
+            MemberService service = withServingSince(before.map(StoredService::service), reported, now);
+            Optional<MemberService> old = before.map(StoredService::service);
+            if (old.equals(Optional.of(service)) || !budget.tryReplace(old, service)) {
+                return;
+            }
+            if (before.isEmpty()) {
+                writes.add(Write.create(key, toDocument(key, service, now)));
+            } else {
+                StoredObject object = before.get().object();
+                writes.add(
+                        Write.update(
+                                key,
+                                object.content()
+                                        .edit(root -> root.set("spec", Json.tree(service.spec()))),
+                                object.revision()));
+            }
+        });
+        return writes;
+    }
+
+    private record StoredService(StoredObject object, MemberService service) {}
+
+    /**
+ * Sets {@code servingSince} to the time when the service began to have ready endpoints, or clears it if there are none.
+ */
+    private static MemberService withServingSince(
+            Optional<MemberService> before, MemberService reported, Instant now) {
+        boolean wasServing = before.filter(previous -> previous.spec().readyEndpoints() > 0).isPresent();
+        Optional<Instant> since =
+                reported.spec().readyEndpoints() == 0
+                        ? Optional.empty()
+                        : wasServing ? before.get().spec().servingSince() : Optional.of(now);
+        return new MemberService(reported.namespace(), reported.spec().withServingSince(since));
+    }
+
+    private static Document toDocument(ResourceKey key, MemberService service, Instant now) {
+        return newSystemObject(API_VERSION, MemberService.KIND, key, now)
+                .edit(root -> root.set("spec", Json.tree(service.spec())));
+    }
+
+    /**
+ * Returns a new system-generated object, with the metadata that the API server would have assigned.
+ */
+    static Document newSystemObject(String apiVersion, String kind, ResourceKey key, Instant now) {
+        var root = Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+        var metadata = root.withObject("/metadata").put("name", key.name());
+        if (!key.namespace().isNone()) {
+            metadata.put("namespace", key.namespace().name());
+        }
+        String seed = key + " " + now;
+        metadata.put(
+                        "uid",
+                        UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString())
+                .put("creationTimestamp", now.truncatedTo(ChronoUnit.SECONDS).toString())
+                .put("generation", 1);
+        return Document.wrap(root);
+    }
+}

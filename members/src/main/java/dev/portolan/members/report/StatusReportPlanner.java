@@ -1,0 +1,201 @@
+package dev.portolan.members.report;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.ManifestCache;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.WorkloadReport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Plans the store writes that bring the control cluster's status objects in line with the observed state of the member clusters. No I/O; not thread-safe.
+ */
+final class StatusReportPlanner {
+    private static final long SERVICE_BYTES_PER_NAMESPACE = Runtime.getRuntime().maxMemory() / 32;
+
+    private final ManifestCache manifests;
+    private final MembersOptions options;
+    private final SkippedObjectReporter setAside;
+
+    StatusReportPlanner(FederationUid federation, MembersOptions options, SkippedObjectReporter setAside) {
+        this.setAside = setAside;
+        this.manifests = new ManifestCache(federation);
+        this.options = options;
+    }
+
+    /**
+ * Returns atomic transactions in the order in which they must be written.
+ */
+    List<List<Write>> plan(
+            FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
+        manifests.startPass();
+        List<List<Write>> transactions = new ArrayList<>();
+        serviceWrites(snapshot, views, now).forEach(write -> transactions.add(List.of(write)));
+        var servingRule =
+                new ServingRule(
+                        snapshot.members().values().stream()
+                                .map(FederationSnapshot.Member::cluster)
+                                .toList(),
+                        views,
+                        options,
+                        now);
+        var placedTypes = AppliedTypes.placedTypesByMember(snapshot.intents());
+        // Write MemberClusters before Placements: a pod's requests must leave its node's free
+        // capacity before its reservation is released, or the scheduler could assign that capacity
+        // twice.
+        snapshot.members()
+                .forEach((name, member) -> {
+                    MemberView view = views.get(name);
+                    if (view != null) {
+                        Document stored = member.object().content();
+                        MemberClusterStatusBuilder.next(
+                                        stored,
+                                        view,
+                                        servingRule,
+                                        placedTypes.getOrDefault(name, Set.of()),
+                                        now)
+                                .ifPresent(changed ->
+                                        transactions.add(
+                                                List.of(update(member.object(), changed))));
+                    }
+                });
+        snapshot.placements()
+                .values()
+                .forEach(placed ->
+                        setAside.runIsolated(
+                                placed.object(),
+                                () -> planPlacementStatus(snapshot, placed, views, now, transactions)));
+        snapshot.statusTemplates()
+                .forEach(template ->
+                        setAside.runIsolated(
+                                template,
+                                () ->
+                                        templateStatusWrite(snapshot, template, views, now)
+                                                .ifPresent(write ->
+                                                        transactions.add(List.of(write)))));
+        importWrites(snapshot, now).forEach(write -> transactions.add(List.of(write)));
+        return transactions;
+    }
+
+    List<Write> serviceWrites(
+            FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
+        var budget = new ServiceReportBudget(SERVICE_BYTES_PER_NAMESPACE);
+        List<Write> writes =
+                MemberServiceDiff.writes(
+                        snapshot.serviceObjects(), views, snapshot.members().keySet(), budget, now);
+        for (Namespace namespace : budget.exceededNamespaces()) {
+            Stream.concat(snapshot.serviceObjects().stream(), snapshot.exportObjects().stream())
+                    .filter(object -> object.key().namespace().equals(namespace))
+                    .findFirst()
+                    .ifPresent(object ->
+                            setAside.report(
+                                    object,
+                                    new DocumentException(
+                                            "metadata.namespace",
+                                            "its MemberServices exceed their share of the control"
+                                                + " node's memory and cannot grow; delete Services,"
+                                                + " or raise the Java heap size")));
+        }
+        return writes;
+    }
+
+    /**
+ * Plans ServiceImports from stored objects only, so that an unreachable or not yet observed member does not remove any.
+ */
+    private List<Write> importWrites(FederationSnapshot snapshot, Instant now) {
+        return ServiceImportDiff.writes(
+                snapshot.exportObjects(),
+                snapshot.importObjects(),
+                snapshot.exported(),
+                snapshot.externalNames(),
+                setAside,
+                now);
+    }
+
+    private void planPlacementStatus(
+            FederationSnapshot snapshot,
+            FederationSnapshot.StoredPlacement placed,
+            Map<ClusterName, MemberView> views,
+            Instant now,
+            List<List<Write>> transactions) {
+        DesiredObject desired = snapshot.intents().byKey().get(placed.workload());
+        if (desired == null) {
+            return;
+        }
+        Map<ClusterName, Boolean> upToDate = upToDate(snapshot, desired, views);
+        PlacementStatusBuilder.next(
+                        placed.object().content(),
+                        placed.placement(),
+                        placed.workload(),
+                        views,
+                        upToDate,
+                        now)
+                .ifPresent(changed -> transactions.add(List.of(update(placed.object(), changed))));
+    }
+
+    private Optional<Write> templateStatusWrite(
+            FederationSnapshot snapshot,
+            StoredObject template,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        DesiredObject placed = snapshot.intents().byKey().get(template.key());
+        if (placed == null && !TemplateStatusAggregator.isAggregated(template.content())) {
+            return Optional.empty();
+        }
+        DesiredObject desired = placed == null ? new DesiredObject(template, 0, Map.of()) : placed;
+        Map<ClusterName, Boolean> upToDate = upToDate(snapshot, desired, views);
+        boolean allUpToDate = !upToDate.isEmpty() && !upToDate.containsValue(false);
+        return TemplateStatusAggregator.next(new StatusAggregationInput(desired, views, allUpToDate, now))
+                .map(changed -> update(desired.template(), changed));
+    }
+
+    private Map<ClusterName, Boolean> upToDate(
+            FederationSnapshot snapshot, DesiredObject desired, Map<ClusterName, MemberView> views) {
+        Map<ClusterName, Boolean> upToDate = new HashMap<>();
+        desired.shares()
+                .forEach((member, replicas) -> {
+                    MemberView view = views.get(member);
+                    FederationSnapshot.Member storedMember = snapshot.members().get(member);
+                    WorkloadReport report =
+                            view == null ? null : view.workloads().get(desired.key());
+                    upToDate.put(
+                            member,
+                            report != null
+                                    && storedMember != null
+                                    && !snapshot.intents()
+                                            .holds()
+                                            .oversized()
+                                            .contains(desired.key().namespace())
+                                    && report.contentDigest().equals(digest(desired, storedMember, replicas)));
+                });
+        return upToDate;
+    }
+
+    private String digest(DesiredObject desired, FederationSnapshot.Member member, int replicas) {
+        return ManagedMetadata.contentDigest(
+                manifests.render(desired, member.cluster().spec().storageClasses(), replicas));
+    }
+
+    private static Write update(StoredObject before, Document after) {
+        ResourceKey key = before.key();
+        return Write.update(key, after, before.revision());
+    }
+}

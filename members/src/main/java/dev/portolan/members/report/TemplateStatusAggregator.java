@@ -1,0 +1,127 @@
+package dev.portolan.members.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Aggregates the status of a template from its copies in member clusters, so that {@code kubectl get}, {@code wait} and {@code rollout status} describe the whole federation. Members that are not Ready are ignored. Pure.
+ */
+final class TemplateStatusAggregator {
+    private static final Map<ResourceType, BiConsumer<StatusAggregationInput, ObjectNode>> AGGREGATORS =
+            Map.of(
+                    ResourceType.DEPLOYMENTS, RolloutStatusAggregator::aggregateDeployment,
+                    ResourceType.STATEFUL_SETS, RolloutStatusAggregator::aggregateStatefulSet,
+                    ResourceType.REPLICA_SETS, RolloutStatusAggregator::aggregateReplicaSet,
+                    ResourceType.DAEMON_SETS, RolloutStatusAggregator::aggregateDaemonSet,
+                    ResourceType.JOBS, BatchStatusAggregator::aggregateJob,
+                    ResourceType.CRON_JOBS, BatchStatusAggregator::aggregateCronJob,
+                    ResourceType.VOLUME_CLAIMS, TemplateStatusAggregator::aggregateClaim,
+                    ResourceType.SERVICES, TemplateStatusAggregator::aggregateLoadBalancer,
+                    ResourceType.INGRESSES, TemplateStatusAggregator::aggregateLoadBalancer);
+
+    /** The types whose status is aggregated. */
+    static final List<ResourceType> TYPES = AGGREGATORS.keySet().stream().sorted().toList();
+
+    private TemplateStatusAggregator() {}
+
+    /** Returns the template with its new status, or empty if the status stays as it is. */
+    static Optional<Document> next(StatusAggregationInput input) {
+        var aggregator = AGGREGATORS.get(input.desired().key().type());
+        if (aggregator == null
+                || input.desired().shares().keySet().stream()
+                        .anyMatch(member -> isAwaitingSync(input, member))) {
+            return Optional.empty();
+        }
+        ObjectNode before =
+                input.template().at("status") instanceof ObjectNode stored
+                        ? stored
+                        : Json.mapper().createObjectNode();
+        ObjectNode status = before.deepCopy();
+        aggregator.accept(input, status);
+        return Document.wrap(status).isSameJson(Document.wrap(before))
+                ? Optional.empty()
+                : Optional.of(input.template().edit(root -> root.set("status", status)));
+    }
+
+    /** Returns true if the template has a status that no API client wrote. */
+    static boolean isAggregated(Document template) {
+        return !template.at("status").isEmpty()
+                && template.items("metadata", "managedFields").stream()
+                        .noneMatch(entry -> entry.path("subresource").asText().equals("status"));
+    }
+
+    /**
+ * Returns true until this leader has listed the member's objects or found the member not Ready. The stored status is kept until then.
+ */
+    private static boolean isAwaitingSync(StatusAggregationInput input, ClusterName member) {
+        MemberView view = input.views().get(member);
+        return view == null
+                || (view.health().ready().orElse(true)
+                        && input.syncedView(member).isEmpty()
+                        && !view.facts().unwatchableTypes().containsKey(input.desired().key().type()));
+    }
+
+    /**
+     * A claim is Bound if it is bound in all of its members, with the smallest of their capacities.
+     */
+    private static void aggregateClaim(StatusAggregationInput input, ObjectNode status) {
+        Collection<Document> copies =
+                (input.desired().shares().isEmpty() ? input.copies() : input.placedCopies())
+                        .values();
+        Set<String> phases =
+                copies.stream()
+                        .map(copy -> copy.text("status", "phase"))
+                        .collect(Collectors.toSet());
+        boolean bound =
+                phases.equals(Set.of("Bound")) && copies.size() >= input.desired().shares().size();
+        status.removeAll();
+        if (bound) {
+            status.setAll(
+                    (ObjectNode)
+                            Collections.min(
+                                            copies,
+                                            Comparator.comparingLong(TemplateStatusAggregator::capacityBytes))
+                                    .at("status"));
+        } else {
+            status.put("phase", phases.contains("Lost") ? "Lost" : "Pending");
+        }
+    }
+
+    private static long capacityBytes(Document claim) {
+        try {
+            return Bytes.parse(claim.text("status", "capacity", "storage")).value();
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return Long.MAX_VALUE; // Any copy with a valid capacity is preferred.
+        }
+    }
+
+    private static void aggregateLoadBalancer(StatusAggregationInput input, ObjectNode status) {
+        List<JsonNode> addresses =
+                input.copies().values().stream()
+                        .flatMap(copy -> copy.items("status", "loadBalancer", "ingress").stream())
+                        .distinct()
+                        .toList();
+        if (!addresses.isEmpty()) {
+            status.putObject("loadBalancer").putArray("ingress").addAll(addresses);
+        } else if (status.has("loadBalancer")) {
+            status.putObject("loadBalancer");
+        }
+    }
+}

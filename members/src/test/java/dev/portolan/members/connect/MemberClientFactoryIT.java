@@ -1,0 +1,100 @@
+package dev.portolan.members.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+
+import dev.portolan.model.cluster.ClusterName;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.WatchEvent;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+@Timeout(30)
+class MemberClientFactoryIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final List<String> authorizationHeaders = new CopyOnWriteArrayList<>();
+
+    @Test
+    void sendsBasicAuthentication() throws IOException {
+        var basicAuth = new MemberCredentials.BasicAuth("admin", "swordfish");
+        assertThat(
+                        authorizationHeaderFor(
+                                new MemberCredentials(
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.of(basicAuth),
+                                        Optional.empty())))
+                .isEqualTo("Basic " + Base64Text.encode("admin:swordfish"));
+    }
+
+    @Test
+    void sendsBearerToken() throws IOException {
+        assertThat(
+                        authorizationHeaderFor(
+                                new MemberCredentials(
+                                        Optional.empty(),
+                                        Optional.of("the-token"),
+                                        Optional.empty())))
+                .isEqualTo("Bearer the-token");
+    }
+
+    @Test
+    void watchEventsStayUntypedExceptForErrors() {
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        try (var clients = new MemberClientFactory(TIMEOUT);
+                var client = clients.open("http://127.0.0.1:1", credentials)) {
+            assertThat(List.of("Pod", "Status"))
+                    .map(kind ->
+                            "{\"object\": {\"apiVersion\": \"v1\", \"kind\": \"" + kind + "\"}}")
+                    .map(json ->
+                            client.getKubernetesSerialization()
+                                    .unmarshal(json, WatchEvent.class)
+                                    .getObject())
+                    .hasExactlyElementsOfTypes(GenericKubernetesResource.class, Status.class);
+        }
+    }
+
+    /**
+ * Sends a request with the credentials and returns the {@code Authorization} header that the server receives.
+ */
+    private String authorizationHeaderFor(MemberCredentials credentials) throws IOException {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    authorizationHeaders.add(
+                            String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
+        server.start();
+        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        try (MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
+                MemberConnection connection =
+                        new MemberConnection(
+                                new ClusterName("fra"),
+                                clients.open(endpoint, credentials),
+                                TIMEOUT)) {
+            assertThat(connection.api().get("version").code()).isEqualTo(200);
+        } finally {
+            server.stop(0);
+        }
+        return authorizationHeaders.getFirst();
+    }
+}

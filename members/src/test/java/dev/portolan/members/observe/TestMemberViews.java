@@ -1,0 +1,158 @@
+package dev.portolan.members.observe;
+
+import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.apply.MemberFacts;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.quantity.Millicores;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Factories of {@link MemberView}s for tests.
+ */
+public final class TestMemberViews {
+    private TestMemberViews() {}
+
+    /**
+ * Returns a Ready member without objects or inventory.
+ */
+    public static MemberView ready(ClusterName member) {
+        return observed(member, Map.of(), Map.of());
+    }
+
+    /**
+ * Returns a Ready member that runs a workload with all replicas ready.
+ */
+    public static MemberView running(ClusterName member, ResourceKey workload, int replicas) {
+        var report =
+                new WorkloadReport(
+                        Optional.of(new Revision(5)),
+                        "digest",
+                        true,
+                        replicas,
+                        replicas,
+                        replicas,
+                        replicas,
+                        replicas,
+                        ResourceVector.ofPod(new Millicores(100), Bytes.ZERO).times(replicas),
+                        replicas,
+                        Optional.empty(),
+                        Optional.empty(),
+                        replicas);
+        return observed(member, Map.of(workload, report), Map.of());
+    }
+
+    /**
+ * Returns a Ready member that has the given propagated object.
+ */
+    public static MemberView withObject(ClusterName member, ResourceKey key, Document copy) {
+        var report = WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty());
+        return withSyncedType(member, key)
+                .withObservation(
+                        new MemberInventory.Quarantined(""),
+                        Set.of(),
+                        Map.of(key, report),
+                        Map.of(key, copy),
+                        Map.of());
+    }
+
+    /**
+ * Returns a Ready member whose informer cache for the key's type is synced and empty.
+ */
+    public static MemberView withSyncedType(ClusterName member, ResourceKey key) {
+        return ready(member)
+                .withFacts(
+                        new MemberFacts(
+                                Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
+    }
+
+    /**
+ * Returns a Ready member that refuses all pods of a workload beyond {@code accepted}.
+ */
+    public static MemberView refusing(
+            ClusterName member, ResourceKey workload, int accepted, String message) {
+        WorkloadReport report =
+                WorkloadReport.ofOrphanedPods(ResourceVector.ZERO, accepted)
+                        .withRefusalAndReadyLimit(Optional.of(new WorkloadReport.Refused(accepted, true, message)), 0);
+        return observed(member, Map.of(workload, report), Map.of());
+    }
+
+    /**
+ * Returns a Ready member that has the given service.
+ */
+    public static MemberView withService(ClusterName member, MemberService service) {
+        ServiceRef ref = new ServiceRef(service.namespace(), service.spec().service());
+        return observed(member, Map.of(), Map.of(ref, service));
+    }
+
+    public static MemberView withAgentReport(MemberView view, AgentReport report) {
+        return view.withAgentReport(report);
+    }
+
+    public static MemberView withFacts(MemberView view, MemberFacts facts) {
+        return view.withFacts(facts);
+    }
+
+    /**
+ * Returns the view as not Ready with the reason {@code Unreachable}.
+ */
+    public static MemberView unreachable(MemberView view) {
+        return notReady(view, "Unreachable", "no answer for 30 s");
+    }
+
+    /**
+ * Returns the view after a probe with the given result.
+ */
+    public static MemberView probed(MemberView view, boolean ready, ProbeLiveness liveness) {
+        return view.withHealth(
+                MemberView.Health.of(ready, "Probed", "probed", liveness)
+                        .withAgent(view.health().agent()));
+    }
+
+    /**
+ * Returns the view with the given reason for {@code AgentReady}.
+ */
+    public static MemberView withAgent(MemberView view, AgentHealth.Reason reason) {
+        return view.withHealth(view.health().withAgent(new AgentHealth(reason, Optional.empty())));
+    }
+
+    public static MemberView notReady(MemberView view, String reason, String message) {
+        return view.withHealth(MemberView.Health.of(false, reason, message, ProbeLiveness.NONE));
+    }
+
+    /**
+ * Returns the view with a failed or deferred write of the given object.
+ */
+    public static MemberView withProblem(MemberView view, ResourceKey key, String message) {
+        return view.withProblems(Map.of(key, message));
+    }
+
+    private static MemberView observed(
+            ClusterName member,
+            Map<ResourceKey, WorkloadReport> workloads,
+            Map<ServiceRef, MemberService> services) {
+        return MemberView.unknown(member)
+                .withHealth(
+                        MemberView.Health.of(true, "MemberAnswers", "answers", ProbeLiveness.ANSWERING)
+                                .withAgent(
+                                        new AgentHealth(
+                                                AgentHealth.Reason.HeartbeatFresh,
+                                                Optional.empty())))
+                .withObservation(
+                        new MemberInventory.Quarantined(""),
+                        Set.of(Namespace.of("shop")),
+                        workloads,
+                        Map.of(),
+                        services);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.portolan.members.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.TestMemberViews;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.Optional;
+
+class PodRefusalStatusTest {
+    private static final ClusterName FRA = new ClusterName("fra");
+    private static final ResourceKey WEB =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
+
+    private Optional<PodRefusal> stored = Optional.empty();
+
+    @Test
+    void keepsRefusalAfterMoveUntilRetryTime() {
+        step(TestMemberViews.refusing(FRA, WEB, 0, "quota"), 2, 0);
+        step(TestMemberViews.refusing(FRA, WEB, 0, "quota"), 0, 15);
+        step(TestMemberViews.ready(FRA), 0, 20);
+        step(TestMemberViews.ready(FRA), 0, 319);
+        assertThat(stored)
+                .contains(
+                        new PodRefusal(
+                                0,
+                                "quota",
+                                Instant.EPOCH,
+                                Optional.of(Instant.ofEpochSecond(320))));
+        step(TestMemberViews.ready(FRA), 0, 320);
+        assertThat(stored).isEmpty();
+    }
+
+    @Test
+    void clearsRefusalWhenMemberAcceptsMorePods() {
+        step(TestMemberViews.refusing(FRA, WEB, 1, "quota"), 2, 0);
+        step(TestMemberViews.running(FRA, WEB, 2), 1, 16);
+        assertThat(stored).isEmpty();
+    }
+
+    private void step(MemberView view, int share, int second) {
+        stored =
+                PodRefusalStatus.next(
+                        stored,
+                        Optional.ofNullable(view.workloads().get(WEB)),
+                        share,
+                        Instant.ofEpochSecond(second));
+    }
+}

@@ -1,0 +1,30 @@
+package dev.portolan.model.cluster;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+
+import java.util.Locale;
+
+/**
+ * The annotation and status keys with which this federation adopts objects that another federation left in a member cluster.
+ */
+public final class WorkloadAdoption {
+    /**
+     * Allows adoption if set to {@code "true"}, on a MemberCluster or on one object in a member.
+     */
+    public static final String ANNOTATION = "portolan.dev/adopt";
+
+    private WorkloadAdoption() {}
+
+    /** Returns true if the object carries the annotation. */
+    public static boolean isAllowedBy(Document object) {
+        return object.text("metadata", "annotations", ANNOTATION).equals("true");
+    }
+
+    /**
+     * Returns a workload's key in {@code status.adoptable}, such as {@code shop/web-deployment}.
+     */
+    public static String id(Namespace namespace, String kind, String name) {
+        return namespace.name() + "/" + name + "-" + kind.toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.portolan.model.service;
+
+import dev.portolan.model.resource.Json;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One backend address of a Service in a member cluster, ready or not.
+ * @param nodeName the node of the pod; empty if unknown
+ * @param zone the zone of that node; empty if unknown
+ * @param ports the ports that the endpoint listens on, if they differ from the service's target ports; a named target port can have another number in each pod
+ */
+public record ServiceEndpoint(
+        String address,
+        Optional<String> hostname,
+        boolean ready,
+        String nodeName,
+        String zone,
+        List<ServicePort> ports) {
+    public ServiceEndpoint {
+        hostname = hostname == null ? Optional.empty() : hostname;
+        nodeName = nodeName == null ? "" : nodeName;
+        zone = zone == null ? "" : zone;
+        ports = Json.listOrEmpty(ports);
+    }
+
+    /** Creates an endpoint without topology that listens on the service's target ports. */
+    public ServiceEndpoint(String address, Optional<String> hostname, boolean ready) {
+        this(address, hostname, ready, "", "", List.of());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.portolan.replication.agent;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs the periodic tasks of a volume agent, each on a virtual thread. An unexpected exception is logged, and the task runs again after a backoff. Tasks wait while the simulated machine is paused. {@link #close} stops them all.
+ */
+final class AgentLoops implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentLoops.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final String owner;
+    private final PauseBarrier pauseBarrier;
+    private final Duration failureBackoff;
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /**
+ * @param owner the prefix of the thread names
+ */
+    AgentLoops(String owner, PauseBarrier pauseBarrier, Duration failureBackoff) {
+        this.owner = owner;
+        this.pauseBarrier = pauseBarrier;
+        this.failureBackoff = failureBackoff;
+    }
+
+    /**
+ * Starts a task that repeats until {@link #close}.
+ * @param iteration runs the task once and returns the delay until the next run
+ */
+    void repeat(String name, Supplier<Duration> iteration) {
+        Thread thread =
+                Thread.ofVirtual().name(owner + "-" + name).unstarted(() -> loop(name, iteration));
+        threads.add(thread);
+        thread.start();
+    }
+
+    private void loop(String name, Supplier<Duration> iteration) {
+        try {
+            while (!closed) {
+                pauseBarrier.await();
+                Thread.sleep(runOnce(name, iteration));
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("event=loop-ended owner={} loop={}", owner, name);
+        }
+    }
+
+    private Duration runOnce(String name, Supplier<Duration> iteration) {
+        try {
+            return iteration.get();
+        } catch (RuntimeException e) {
+            LOG.error("event=loop-iteration-failed owner={} loop={}", owner, name, e);
+            return failureBackoff;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        List<Thread> started = List.copyOf(threads);
+        started.forEach(Thread::interrupt);
+        try {
+            for (Thread thread : started) {
+                if (!thread.join(STOP_TIMEOUT)) {
+                    LOG.warn("event=loop-stop-slow owner={} loop={}", owner, thread.getName());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

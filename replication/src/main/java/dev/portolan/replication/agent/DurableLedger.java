@@ -1,0 +1,56 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup.Role;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds a group's {@link EpochLedger} and persists each change before the write gate acts on it. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
+ */
+final class DurableLedger {
+    private static final Logger LOG = LoggerFactory.getLogger(DurableLedger.class);
+
+    private final ClusterName self;
+    private final GroupName group;
+    private final LedgerFile file;
+    private final GroupWriteGate gate;
+    private final MemberWriteGate memberGate;
+
+    DurableLedger(
+            ClusterName self, GroupName group, LedgerFile file, GroupWriteGate gate, MemberWriteGate memberGate) {
+        this.self = self;
+        this.group = group;
+        this.file = file;
+        this.gate = gate;
+        this.memberGate = memberGate;
+        memberGate.register(get(), gate);
+    }
+
+    EpochLedger get() {
+        return gate.fence().ledger();
+    }
+
+    /**
+ * Persists and activates a ledger. Writes are frozen until it is durable.
+ */
+    void update(EpochLedger next) {
+        if (next.equals(get())) {
+            return;
+        }
+        gate.updateWhileFrozen(fence -> {
+            file.write(next);
+            return fence.withLedger(next);
+        });
+        memberGate.register(next, gate);
+        LOG.info(
+                "event=ledger member={} group={} epoch={} role={} writer={}",
+                self,
+                group,
+                next.epochSeen(),
+                next.role().map(Role::name).orElse("none"),
+                next.writer());
+    }
+}

@@ -1,0 +1,154 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.Role;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A volume agent's persistent fencing state for one group, written to {@code ledger.json} before the agent acts on it. The epoch never decreases, and a member that stepped down never writes in that epoch again.
+ * @param epochSeen the highest epoch seen in a spec or in the Lease
+ * @param role the role in that epoch; empty, which denies writes, until its spec arrives
+ * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if their content is obsolete
+ * @param stepDown the most recent completed step-down
+ */
+public record EpochLedger(
+        String group,
+        Namespace namespace,
+        List<String> claims,
+        Epoch epochSeen,
+        Optional<Role> role,
+        Epoch writer,
+        Optional<VolumeGroup.StepDown> stepDown) {
+    public EpochLedger {
+        claims = Json.listOrEmpty(claims);
+        role = role == null ? Optional.empty() : role;
+        writer = writer == null ? Epoch.NONE : writer;
+        stepDown = stepDown == null ? Optional.empty() : stepDown;
+    }
+
+    static EpochLedger initial(String group, Namespace namespace) {
+        return new EpochLedger(
+                group,
+                namespace,
+                List.of(),
+                Epoch.NONE,
+                Optional.empty(),
+                Epoch.NONE,
+                Optional.empty());
+    }
+
+    /**
+ * Returns the ledger after applying a spec. Ignores a stale epoch, and never turns a secondary into a primary within an epoch.
+ */
+    EpochLedger applySpec(VolumeGroup.Spec spec) {
+        int epochComparison = spec.epoch().compareTo(epochSeen);
+        if (epochComparison < 0) {
+            return this;
+        }
+        boolean isSecondary = role.equals(Optional.of(Role.Secondary));
+        Role nextRole = epochComparison == 0 && isSecondary ? Role.Secondary : spec.role();
+        return new EpochLedger(
+                group,
+                namespace,
+                spec.claims(),
+                spec.epoch(),
+                Optional.of(nextRole),
+                writer,
+                stepDown);
+    }
+
+    /**
+ * Records a newer epoch seen in the Lease. Writes stop at once, before that epoch's spec arrives.
+ */
+    EpochLedger supersededBy(Epoch epoch) {
+        return epoch.compareTo(epochSeen) <= 0
+                ? this
+                : new EpochLedger(group, namespace, claims, epoch, Optional.empty(), writer, stepDown);
+    }
+
+    /**
+ * Marks the local volumes as the authoritative content of the current epoch.
+ */
+    EpochLedger markAsWriter() {
+        return new EpochLedger(group, namespace, claims, epochSeen, role, epochSeen, stepDown);
+    }
+
+    /**
+ * Marks the content of the local volumes as obsolete.
+ */
+    EpochLedger clearWriter() {
+        return new EpochLedger(group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown);
+    }
+
+    EpochLedger withStepDown(Generation finalGeneration) {
+        return new EpochLedger(
+                group,
+                namespace,
+                claims,
+                epochSeen,
+                role,
+                writer,
+                Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)));
+    }
+
+    boolean hasSteppedDown() {
+        return stepDown.map(completed -> completed.epoch().equals(epochSeen)).orElse(false);
+    }
+
+    /**
+ * Returns true if this member stepped down in the previous epoch and the new history includes its final generation.
+ */
+    boolean handedOverCleanly(Generation floor) {
+        return stepDown.map(completed ->
+                        completed.epoch().equals(writer)
+                                && writer.next().equals(epochSeen)
+                                && completed.generation().compareTo(floor) <= 0)
+                .orElse(false);
+    }
+
+    /**
+ * Returns true if this member may write while it holds a valid lease.
+ */
+    boolean isWriter() {
+        return role.equals(Optional.of(Role.Primary))
+                && writer.equals(epochSeen)
+                && !epochSeen.equals(Epoch.NONE);
+    }
+
+    /**
+ * Returns the agent's next action.
+ * @param promote the generation that a new primary starts from
+ */
+    AgentAction nextAction(Optional<Generation> promote) {
+        if (role.isEmpty()) {
+            return new AgentAction.Wait("waiting for the VolumeGroup spec of epoch " + epochSeen);
+        }
+        return switch (role.get()) {
+            case Primary -> nextPrimaryAction(promote);
+            case Secondary -> {
+                if (writer.equals(Epoch.NONE)) {
+                    yield new AgentAction.ServeAsSecondary();
+                }
+                yield writer.equals(epochSeen) ? new AgentAction.StepDown() : new AgentAction.PreserveDivergence(writer);
+            }
+        };
+    }
+
+    private AgentAction nextPrimaryAction(Optional<Generation> promote) {
+        if (writer.equals(epochSeen)) {
+            return new AgentAction.ServeAsPrimary();
+        }
+        if (writer.next().equals(epochSeen)) {
+            // This is the first primary or the previous one, so the local volumes are up to date.
+            return new AgentAction.PromoteInPlace();
+        }
+        return promote.<AgentAction>map(AgentAction.PromoteFromSnapshot::new)
+                .orElseGet(() -> new AgentAction.Wait("there is no generation to start from"));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.GenerationId;
+import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.mover.GenerationSender;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Replicates a primary's newest snapshot generation to its targets. Each target has at most one transfer in flight, on its own virtual thread, so a slow target delays neither snapshots nor other targets. Thread-safe.
+ */
+final class GenerationReplicator {
+    private static final Logger LOG = LoggerFactory.getLogger(GenerationReplicator.class);
+
+    private final GenerationStore store;
+    private final AgentNetwork network;
+    private final VolumeAgentOptions options;
+    private final GenerationSender sender;
+
+    /** Guarded by this. */
+    private final Map<ClusterName, TargetProgress> progressByTarget = new TreeMap<>();
+
+    /**
+ * The replication progress of one target.
+ */
+    private static final class TargetProgress {
+        private boolean inFlight;
+        private GenerationId acknowledged =
+                new GenerationId(Epoch.NONE, dev.portolan.model.volume.Generation.NONE);
+        private String failure = "";
+    }
+
+    GenerationReplicator(
+            ClusterName self,
+            GenerationStore store,
+            AgentNetwork network,
+            VolumeAgentOptions options) {
+        this.store = store;
+        this.network = network;
+        this.options = options;
+        sender = new GenerationSender(self, options.key());
+    }
+
+    /**
+ * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}.
+ * @return the errors of the most recent transfers, or an empty string
+ */
+    synchronized String send(List<VolumeGroup.Target> targets, Epoch epoch) {
+        progressByTarget.keySet().retainAll(targets.stream().map(VolumeGroup.Target::member).toList());
+        List<String> failures = new ArrayList<>();
+        for (VolumeGroup.Target target : targets) {
+            TargetProgress progress = progressByTarget.computeIfAbsent(target.member(), member -> new TargetProgress());
+            if (!progress.failure.isEmpty()) {
+                failures.add(target.member() + ": " + progress.failure);
+            }
+            boolean due =
+                    store.newest()
+                            .map(GenerationManifest::id)
+                            .filter(newest -> newest.epoch().equals(epoch))
+                            .filter(newest -> newest.compareTo(progress.acknowledged) > 0)
+                            .isPresent();
+            if (due && !progress.inFlight) {
+                progress.inFlight = true;
+                Thread.ofVirtual()
+                        .name("generation-sender-" + target.member())
+                        .start(() -> transfer(target, progress, epoch));
+            }
+        }
+        return String.join("; ", failures);
+    }
+
+    private void transfer(VolumeGroup.Target target, TargetProgress progress, Epoch epoch) {
+        String failure = "";
+        GenerationId sent = null;
+        try (GenerationStore.Pin pin = store.pinNewest().orElseThrow();
+                Socket socket =
+                        network.connect(
+                                new InetSocketAddress(target.address(), target.port()),
+                                options.transferTimeout())) {
+            GenerationSender.TransferStats stats = sender.send(socket, store, pin.manifest(), epoch);
+            sent = pin.manifest().id();
+            LOG.debug(
+                    "event=generation-sent group={} id={} to={} pages={} bytes={}",
+                    store.group(),
+                    sent,
+                    target.member(),
+                    stats.pages(),
+                    stats.bytesOnWire());
+        } catch (IOException | ReplicationException e) {
+            failure = String.valueOf(e.getMessage());
+            LOG.info(
+                    "event=transfer-failed group={} to={} reason=\"{}\"",
+                    store.group(),
+                    target.member(),
+                    failure);
+        } finally {
+            synchronized (this) {
+                progress.inFlight = false;
+                progress.failure = failure;
+                if (sent != null) {
+                    progress.acknowledged = sent;
+                }
+            }
+        }
+    }
+
+    /**
+ * Returns the newest generation that each target has acknowledged.
+ */
+    synchronized List<VolumeGroup.TargetProgress> acknowledged() {
+        return progressByTarget.entrySet().stream()
+                .map(progress ->
+                        new VolumeGroup.TargetProgress(progress.getKey(), progress.getValue().acknowledged.number()))
+                .toList();
+    }
+}

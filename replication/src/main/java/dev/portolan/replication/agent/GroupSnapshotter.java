@@ -1,0 +1,81 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.generation.GenerationId;
+import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.StagedGeneration;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Takes the periodic snapshots (generations) of a volume group on its primary. Callers hold the lock of the {@link GroupAgent}.
+ */
+final class GroupSnapshotter {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshotter.class);
+
+    private final AgentPorts ports;
+    private final GroupWriteGate gate;
+    private final LocalGenerations generations;
+    private Optional<Instant> lastSnapshotTime = Optional.empty();
+
+    GroupSnapshotter(AgentPorts ports, GroupWriteGate gate, LocalGenerations generations) {
+        this.ports = ports;
+        this.gate = gate;
+        this.generations = generations;
+    }
+
+    /**
+ * Makes the next snapshot due at once. Called after the volumes' content was replaced.
+ */
+    void resetInterval() {
+        lastSnapshotTime = Optional.empty();
+    }
+
+    /**
+ * Returns true if the group is writable and the snapshot interval has elapsed, or the clock went backwards.
+ */
+    boolean isDue(VolumeGroup.Spec spec) {
+        Instant now = ports.clock().wall().instant();
+        return gate.denialReason().isEmpty()
+                && lastSnapshotTime.map(previous ->
+                                !previous.plusSeconds(spec.intervalSeconds()).isAfter(now)
+                                        || previous.isAfter(now))
+                        .orElse(true);
+    }
+
+    /**
+ * Takes a snapshot and returns its number. Writes are frozen during the copy, but not during the fsync.
+ */
+    Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
+        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+        Generation number = nextGeneration(volumeGroup.spec().promote().orElse(Generation.NONE));
+        var id = new GenerationId(epoch, number);
+        StagedGeneration staged =
+                gate.whileFrozen(() -> {
+                    // Read the clock during the freeze, so the snapshot has every write before this
+                    // time.
+                    Instant snapshotTime = ports.clock().wall().instant();
+                    return generations.store().stageSnapshot(id, snapshotTime, directories);
+                });
+        try (staged) {
+            generations.commit(staged);
+        }
+        lastSnapshotTime = Optional.of(staged.manifest().snapshotTime());
+        LOG.debug("event=snapshot-taken group={} id={}", volumeGroup.spec().group(), id);
+        return number;
+    }
+
+    private Generation nextGeneration(Generation floor) {
+        Generation newest =
+                generations.newest().map(GenerationManifest::id).map(GenerationId::number).orElse(floor);
+        return (newest.compareTo(floor) > 0 ? newest : floor).next();
+    }
+}

@@ -1,0 +1,92 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.WriteGate;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The write gate of one volume group. Application writes hold a shared lock. Snapshots and ledger changes take it exclusively, and so wait for writes in flight. Thread-safe.
+ */
+final class GroupWriteGate {
+    private final AgentClock clock;
+    private final Duration writeMargin;
+    private final Duration freezeTimeout;
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(true);
+    private volatile WriteFence fence;
+
+    GroupWriteGate(WriteFence fence, AgentClock clock, VolumeAgentOptions options) {
+        this.fence = fence;
+        this.clock = clock;
+        writeMargin = options.writeMargin();
+        freezeTimeout = options.freezeTimeout();
+    }
+
+    WriteFence fence() {
+        return fence;
+    }
+
+    /**
+ * Returns the reason why writes are currently denied, or empty if they are permitted.
+ */
+    Optional<String> denialReason() {
+        return fence.denialReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin);
+    }
+
+    WriteGate.Permit tryWrite(WriteGate.EpochWrite write) {
+        try {
+            if (!lock.readLock().tryLock(freezeTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                return new WriteGate.Denied(
+                        "writes have been frozen for a snapshot for more than " + freezeTimeout.toSeconds() + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new WriteGate.Denied("interrupted while waiting for a snapshot to finish");
+        }
+        try {
+            Optional<String> denial = denialReason();
+            if (denial.isPresent()) {
+                return new WriteGate.Denied(denial.get());
+            }
+            Epoch epoch = fence.ledger().epochSeen();
+            write.run(epoch);
+            return new WriteGate.Permitted(epoch);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /**
+ * Runs an action while no write is in flight or can start.
+ */
+    <T> T whileFrozen(Supplier<T> action) {
+        lock.writeLock().lock();
+        try {
+            return action.get();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /**
+ * Updates the fence while writes are frozen.
+ */
+    void updateWhileFrozen(UnaryOperator<WriteFence> change) {
+        whileFrozen(() -> {
+            update(change);
+            return fence;
+        });
+    }
+
+    /**
+ * Updates the fence without waiting for writes or snapshots. Used for lease renewals.
+ */
+    synchronized void update(UnaryOperator<WriteFence> change) {
+        fence = change.apply(fence);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.replication.generation.GenerationId;
+import dev.portolan.replication.mover.TransferHello;
+
+import java.util.Optional;
+
+/**
+ * The rules by which a member accepts or rejects a snapshot generation that a peer offers. Pure.
+ * @param self the receiving member
+ * @param primary the primary according to the receiver's own VolumeGroup spec
+ * @param newest the newest generation that the receiver has
+ */
+record TransferAdmission(
+        ClusterName self,
+        EpochLedger ledger,
+        Optional<ClusterName> primary,
+        Optional<GenerationId> newest) {
+    /**
+ * Returns the reason to reject the transfer, or empty to accept it.
+ */
+    Optional<String> rejectionReason(TransferHello hello) {
+        int epochComparison = hello.epoch().compareTo(ledger.epochSeen());
+        if (epochComparison < 0) {
+            return Optional.of(
+                    "epoch " + hello.epoch() + " is stale: " + self + " has seen epoch " + ledger.epochSeen());
+        }
+        if (epochComparison > 0) {
+            return Optional.of(self + " has not seen epoch " + hello.epoch() + " yet");
+        }
+        if (!ledger.role().equals(Optional.of(Role.Secondary))) {
+            return Optional.of(self + " is not a secondary in epoch " + hello.epoch());
+        }
+        if (!primary.equals(Optional.of(hello.sender()))) {
+            return Optional.of(
+                    hello.sender() + " is not the primary of epoch " + hello.epoch());
+        }
+        if (!ledger.writer().equals(Epoch.NONE)) {
+            return Optional.of(self + " has not yet preserved its own unreplicated writes");
+        }
+        return newest.filter(stored -> stored.compareTo(hello.generation()) > 0)
+                .map(stored -> self + " already has the newer generation " + stored);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.GenerationManifest;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Prepares a member's volumes for a change of primary: preserves local writes that may not have been replicated, and restores a snapshot generation on promotion. Callers hold the lock of the {@link GroupAgent}.
+ */
+final class VolumeHandover {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeHandover.class);
+
+    private final AgentPorts ports;
+    private final LocalGenerations generations;
+    private volatile String divergenceMessage = "";
+
+    VolumeHandover(AgentPorts ports, LocalGenerations generations) {
+        this.ports = ports;
+        this.generations = generations;
+    }
+
+    /**
+ * Returns a status message about the most recently preserved writes, or an empty string.
+ */
+    String divergenceMessage() {
+        return divergenceMessage;
+    }
+
+    /**
+ * Creates missing claims and restores generation {@code from}, or a newer one of the same history, into them.
+ */
+    void promote(VolumeGroup volumeGroup, EpochLedger ledger, Generation from) {
+        for (VolumeGroup.ClaimStorage storage : volumeGroup.spec().storage()) {
+            ports.member().ensureClaim(volumeGroup.namespace(), storage);
+        }
+        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+        if (!ledger.writer().equals(Epoch.NONE)) {
+            preserveDivergence(volumeGroup, ledger);
+        }
+        GenerationManifest manifest =
+                newerFromPreviousEpoch(ledger.epochSeen(), from)
+                        .or(() -> generations.store().find(from))
+                        .orElseThrow(() ->
+                                new ReplicationException(
+                                        "generation " + from + " of " + ledger.group() + " is not stored on this member"));
+        generations.store().restore(manifest, directories);
+        generations.markRestored(ledger.epochSeen(), manifest);
+        LOG.info(
+                "event=generation-installed group={} epoch={} generation={}",
+                ledger.group(),
+                ledger.epochSeen(),
+                manifest.id());
+    }
+
+    /**
+ * Returns a generation that the previous primary delivered after the leader chose {@code from}. It is complete and from the previous epoch, so it extends the same history.
+ */
+    private Optional<GenerationManifest> newerFromPreviousEpoch(Epoch epoch, Generation from) {
+        return generations.newest()
+                .filter(newest -> newest.id().epoch().next().equals(epoch))
+                .filter(newest -> newest.id().number().compareTo(from) > 0);
+    }
+
+    /**
+ * Copies the volumes to a divergence directory if they may hold unreplicated writes. Skips the copy after a clean step-down, or if they equal the generation that the new primary starts from.
+ */
+    void preserveDivergence(VolumeGroup volumeGroup, EpochLedger ledger) {
+        Epoch writerEpoch = ledger.writer();
+        Generation floor = volumeGroup.spec().promote().orElse(Generation.NONE);
+        if (ledger.handedOverCleanly(floor)) {
+            return;
+        }
+        Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
+        boolean fullyReplicated =
+                writerEpoch.next().equals(ledger.epochSeen())
+                        && generations.store()
+                                .find(floor)
+                                .map(manifest -> generations.store().matchesVolumes(manifest, directories))
+                                .orElse(false);
+        if (!fullyReplicated) {
+            Path divergenceDirectory =
+                    generations.store().preserveDivergence(writerEpoch, ports.clock().wall().instant(), directories);
+            divergenceMessage =
+                    "unreplicated writes of epoch " + writerEpoch + " are preserved in " + divergenceDirectory.getFileName();
+            LOG.warn("event=divergence-kept group={} folder={}", ledger.group(), divergenceDirectory);
+        }
+    }
+}

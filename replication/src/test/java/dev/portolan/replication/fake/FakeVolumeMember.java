@@ -1,0 +1,100 @@
+package dev.portolan.replication.fake;
+
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.MemberVolumeApi;
+import dev.portolan.replication.agent.ClaimMounts;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A fake member cluster with VolumeGroup objects in memory and a directory for each claim.
+ */
+public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
+    private final Path claimsRoot;
+    private final Map<String, Document> objects = new ConcurrentHashMap<>();
+    private volatile boolean reachable = true;
+    private Term highestTerm = new Term(0);
+
+    public FakeVolumeMember(Path claimsRoot) {
+        this.claimsRoot = claimsRoot;
+    }
+
+    public void setReachable(boolean value) {
+        reachable = value;
+    }
+
+    public boolean isReachable() {
+        return reachable;
+    }
+
+    Optional<Document> get(String name) {
+        return Optional.ofNullable(objects.get(name));
+    }
+
+    /**
+ * Applies a spec, or returns empty if the leader's term is stale, as real members do.
+ */
+    synchronized Optional<Document> apply(Document object, Term term) {
+        if (term.compareTo(highestTerm) < 0) {
+            return Optional.empty();
+        }
+        highestTerm = term;
+        return Optional.of(
+                objects.merge(
+                        object.name(),
+                        object,
+                        (old, applied) ->
+                                old.edit(root ->
+                                        root.set("spec", applied.mutableCopy().get("spec")))));
+    }
+
+    @Override
+    public List<VolumeGroup> listGroups() {
+        requireReachable();
+        return objects.values().stream().map(VolumeGroup::read).toList();
+    }
+
+    @Override
+    public void writeStatus(VolumeGroup group, VolumeGroup.Status status) {
+        requireReachable();
+        objects.computeIfPresent(
+                group.name(),
+                (name, old) -> old.edit(root -> root.set("status", Json.tree(status))));
+    }
+
+    @Override
+    public void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage) {
+        requireReachable();
+        createClaimDirectory(storage.claim());
+    }
+
+    public Path createClaimDirectory(String claim) {
+        try {
+            return Files.createDirectories(claimsRoot.resolve(claim));
+        } catch (IOException e) {
+            throw new ReplicationException("cannot create " + claim, e);
+        }
+    }
+
+    @Override
+    public Optional<Path> directory(Namespace namespace, String claim) {
+        return Optional.of(claimsRoot.resolve(claim)).filter(Files::isDirectory);
+    }
+
+    private void requireReachable() {
+        if (!reachable) {
+            throw new ReplicationException("the member's API is unreachable");
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.portolan.replication.fake;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A {@link MemberPort} over {@link FakeVolumeMember} instances. Supports only get and apply.
+ */
+public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members) implements MemberPort {
+    @Override
+    public Optional<Document> get(ClusterName member, ResourceKey key) {
+        return requireReachable(member).get(key.name());
+    }
+
+    @Override
+    public List<Document> list(
+            ClusterName member,
+            ResourceType type,
+            Namespace namespace,
+            Map<String, String> labels) {
+        throw new UnsupportedOperationException("replication does not list member objects");
+    }
+
+    @Override
+    public Document apply(ClusterName member, Document object, Term term) {
+        return requireReachable(member)
+                .apply(object, term)
+                .orElseThrow(() ->
+                        new MemberException(
+                                member, MemberException.Reason.FENCED, "stale leader term"));
+    }
+
+    @Override
+    public void delete(ClusterName member, ResourceKey key, Term term) {
+        throw new UnsupportedOperationException("replication does not delete member objects");
+    }
+
+    private FakeVolumeMember requireReachable(ClusterName name) {
+        FakeVolumeMember member = members.get(name);
+        if (member == null || !member.isReachable()) {
+            throw new MemberException(name, MemberException.Reason.UNREACHABLE, "no response");
+        }
+        return member;
+    }
+}

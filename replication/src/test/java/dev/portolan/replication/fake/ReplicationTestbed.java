@@ -1,0 +1,279 @@
+package dev.portolan.replication.fake;
+
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.fixture.WorkloadFixture;
+import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.ReplicationController;
+import dev.portolan.replication.agent.AgentClock;
+import dev.portolan.replication.agent.AgentPorts;
+import dev.portolan.replication.agent.PauseBarrier;
+import dev.portolan.replication.agent.VolumeAgent;
+import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.mover.SharedKey;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A replication controller and fake member clusters in one process, with real agents, directories and sockets. Protects one StatefulSet, {@code orders}, with one claim, {@code data-orders-0}.
+ */
+public final class ReplicationTestbed implements AutoCloseable {
+    public static final Namespace SHOP = new Namespace("shop");
+    public static final String CLAIM = "data-orders-0";
+    private static final GroupName GROUP = new GroupName(SHOP, "orders", "data");
+    private static final ResourceKey APPLICATION =
+            new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, SHOP, "orders");
+
+    private final InstantSource clock = InstantSource.system();
+    private final Path root;
+    private final SingleWriteStore store = new SingleWriteStore();
+    private final FakeEpochs epochs = new FakeEpochs();
+    private final Map<ClusterName, FakeVolumeMember> members = new LinkedHashMap<>();
+    private final Map<ClusterName, VolumeAgent> agents = new LinkedHashMap<>();
+    private final List<String> events = new ArrayList<>();
+    private ReplicationController controller;
+
+    public ReplicationTestbed(Path root, String... names) throws Exception {
+        this.root = root;
+        for (String name : names) {
+            var cluster = new ClusterName(name);
+            members.put(cluster, new FakeVolumeMember(root.resolve(name).resolve("claims")));
+            setReady(name, true);
+            startAgent(name);
+        }
+    }
+
+    public FakeVolumeMember member(String name) {
+        return members.get(new ClusterName(name));
+    }
+
+    public VolumeAgent agent(String name) {
+        return agents.get(new ClusterName(name));
+    }
+
+    public Path dataDirectory(String name) {
+        return root.resolve(name).resolve("agent");
+    }
+
+    public void startAgent(String name) throws Exception {
+        var cluster = new ClusterName(name);
+        FakeVolumeMember member = members.get(cluster);
+        agents.put(
+                cluster,
+                VolumeAgent.start(
+                        cluster,
+                        new AgentPorts(
+                                member,
+                                new FakeLeaseApi(store, member::isReachable, clock),
+                                member,
+                                new LoopbackAgentNetwork(),
+                                new AgentClock(System::nanoTime, clock),
+                                PauseBarrier.NEVER_PAUSED),
+                        dataDirectory(name),
+                        new VolumeAgentOptions(
+                                Duration.ofMillis(50),
+                                Duration.ofMillis(100),
+                                Duration.ofSeconds(5),
+                                Duration.ofSeconds(3),
+                                Optional.of(
+                                        new SharedKey(
+                                                "sixteen bytes or more"
+                                                        .getBytes(StandardCharsets.UTF_8))))));
+    }
+
+    /**
+ * Stores the MemberCluster with the given Ready condition.
+ */
+    public void setReady(String name, boolean ready) {
+        MemberClusterFixture member =
+                aCluster(name)
+                        .withMemberStorageClass("standard", true, Bytes.ofGibi(100))
+                        .withGateway("127.0.0.1", 1);
+        Instant now = clock.instant();
+        store.put(
+                MemberCluster.key(member.name()),
+                (ready ? member.readySince(now) : member.notReadySince(now)).document());
+    }
+
+    /**
+ * Makes a member unreachable and not ready. Its agent keeps running without API access.
+ */
+    public void isolate(String name) {
+        member(name).setReachable(false);
+        setReady(name, false);
+    }
+
+    public void heal(String name) {
+        member(name).setReachable(true);
+        setReady(name, true);
+    }
+
+    /**
+ * Stores the workload, placement, policy and ProtectedApplication, and starts the controller.
+ */
+    public void protect(String placedOn, String preferred) {
+        put(
+                new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders"),
+                """
+                {"apiVersion": "apps/v1", "kind": "StatefulSet",
+                 "metadata": {"namespace": "shop", "name": "orders"},
+                 "spec": {"replicas": 1, "selector": {"matchLabels": {"app": "orders"}},
+                  "volumeClaimTemplates": [{"metadata": {"name": "data"},
+                   "spec": {"accessModes": ["ReadWriteOnce"],
+                    "resources": {"requests": {"storage": "1Gi"}}}}]}}
+                """);
+        put(
+                new ResourceKey(ResourceType.PLACEMENTS, SHOP, "orders-statefulset"),
+                """
+                {"metadata": {"namespace": "shop", "name": "orders-statefulset"},
+                 "spec": {"workload": {"apiVersion": "apps/v1", "kind": "StatefulSet",
+                   "name": "orders"}, "replicas": 1,
+                  "clusters": [{"cluster": "%s", "replicas": 1}]}}
+                """
+                        .formatted(placedOn));
+        put(
+                ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight"),
+                """
+                {"metadata": {"name": "tight"},
+                 "spec": {"rpo": "3s", "replicas": 1, "spreadBy": "region",
+                  "fencing": {"leaseTtl": "2s"},
+                  "autoFailover": {"enabled": true, "after": "1s"}}}
+                """);
+        put(
+                APPLICATION,
+                """
+                {"metadata": {"namespace": "shop", "name": "orders"},
+                 "spec": {"policyRef": "tight", "preferredMember": "%s",
+                  "workload": {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "orders"},
+                  "groups": [{"name": "data",
+                   "pvcSelector": {"matchLabels": {"app": "orders"}}}]}}
+                """
+                        .formatted(preferred));
+        startLeader(1);
+    }
+
+    /**
+ * Simulates a leader change by replacing the controller, which loses its in-memory state.
+ */
+    public void startLeader(long term) {
+        if (controller != null) {
+            controller.close();
+        }
+        controller =
+                ReplicationController.start(
+                        store,
+                        new FakeVolumeMemberPort(members),
+                        epochs,
+                        manifest -> fitsEverywhere(),
+                        Leadership.always(new Term(term)),
+                        (object, severity, reason, message) -> recordEvent(reason + ": " + message),
+                        new ReplicationOptions(
+                                Duration.ofMillis(200),
+                                Duration.ofMillis(50),
+                                Duration.ofMillis(200),
+                                Duration.ofSeconds(1),
+                                Duration.ofSeconds(5),
+                                Duration.ofMillis(500),
+                                Duration.ofSeconds(30)),
+                        clock);
+    }
+
+    private PlacementPreview.Result fitsEverywhere() {
+        PlacementRequest request =
+                WorkloadFixture.aStatefulSet("orders").requestWith(PolicyFixture.aPolicy("all"));
+        List<PlacementVerdict> verdicts =
+                members.keySet().stream()
+                        .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
+                        .toList();
+        return new PlacementPreview.Planned(
+                new Plan(
+                        request.workload(),
+                        request.policy(),
+                        Revision.ZERO,
+                        List.of(),
+                        0,
+                        0,
+                        false,
+                        verdicts,
+                        verdicts,
+                        Map.of(),
+                        ""));
+    }
+
+    /**
+ * Returns the grant that a backup taken now would contain.
+ */
+    public Optional<Grant> backup() {
+        return epochs.current(GROUP);
+    }
+
+    /**
+ * Simulates the loss of all control nodes and a restore from the given backup.
+ */
+    public void restore(Optional<Grant> backup, long term) {
+        controller.close();
+        epochs.restore(GROUP, backup.map(Grant::restored));
+        store.remove(VolumeGroup.leaseKey(GROUP));
+        startLeader(term);
+    }
+
+    private synchronized void recordEvent(String event) {
+        events.add(event);
+    }
+
+    public synchronized List<String> events() {
+        return List.copyOf(events);
+    }
+
+    public ProtectedApplication.Status status() {
+        return ProtectedApplication.read(
+                        store.get(APPLICATION, ReadConsistency.LOCAL).orElseThrow().content())
+                .status();
+    }
+
+    public Instant now() {
+        return clock.instant();
+    }
+
+    private void put(ResourceKey key, String json) {
+        store.put(key, Document.parse(json));
+    }
+
+    @Override
+    public void close() {
+        if (controller != null) {
+            controller.close();
+        }
+        agents.values().forEach(VolumeAgent::close);
+    }
+}

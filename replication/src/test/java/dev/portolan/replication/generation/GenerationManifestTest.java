@@ -1,0 +1,33 @@
+package dev.portolan.replication.generation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+
+final class GenerationManifestTest {
+    @Test
+    void noEntryLeadsThroughASymbolicLink() {
+        assertThat(manifestWithLinkAndDirectory("outer").entries()).hasSize(2);
+        assertThatThrownBy(() -> manifestWithLinkAndDirectory("out/a/b"))
+                .hasMessage("data/out/a/b is below a symbolic link");
+        assertThatThrownBy(() -> manifestWithLinkAndDirectory("out")).hasMessage("data/out is listed twice");
+    }
+
+    private static GenerationManifest manifestWithLinkAndDirectory(String directory) {
+        return new GenerationManifest(
+                GroupName.parse("shop/db/default"),
+                new GenerationId(new Epoch(1), new Generation(1)),
+                Instant.EPOCH,
+                List.of(
+                        new ManifestEntry.Symlink("data", "out", "../../bank"),
+                        new ManifestEntry.Directory("data", directory, 0777)));
+    }
+}

@@ -1,0 +1,304 @@
+package dev.portolan.scheduler;
+
+import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.SpreadRule;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.divide.DivisionStrategy;
+import dev.portolan.scheduler.divide.NonDisruptiveDivision;
+import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * Assigns a workload's replicas to ranked clusters, by duplicating or dividing them as the policy says. Running replicas that fit nowhere else stay in place. One instance serves one decision.
+ */
+final class ReplicaAllocator {
+    private final SchedulerProfile profile;
+    private final ClusterRanking ranking;
+    private final SchedulingContext context;
+    private final PlacementPolicy.Spec policy;
+    private final ReplicaRule rule;
+    private final int replicas;
+    private final int[] ranked;
+    private final ReplicaAllocation allocation;
+
+    /**
+ * In Duplicate mode, the replicas of clusters that get none because the quota is exhausted.
+ */
+    private int excludedByQuota;
+
+    ReplicaAllocator(SchedulerProfile profile, ClusterRanking ranking) {
+        this.profile = profile;
+        this.ranking = ranking;
+        this.context = ranking.context();
+        this.policy = context.request().policy().spec();
+        this.rule = policy.replicas();
+        this.replicas = context.request().workload().replicas();
+        this.ranked = rule.avoidDisruption() ? currentClustersFirst() : ranking.ranked();
+        this.allocation = new ReplicaAllocation(context.clusterCount());
+    }
+
+    ReplicaAllocation allocate() {
+        if (replicas == 0) {
+            chooseClustersWithoutReplicas();
+        } else if (rule.mode() == ReplicaRule.Mode.Duplicate) {
+            duplicate(newSpreader());
+        } else {
+            divide(newSpreader());
+            if (!context.request().pinnedByVolumes().isEmpty()) {
+                return new StatefulDivision(ranking, allocation).divide(admittedReplicas());
+            }
+        }
+        if (rule.allOrNothing() && !context.isPlaced() && unplaced() > 0) {
+            allocation.withholdAll();
+        }
+        int unavailable = retainUnplaceable() + retainRefused();
+        allocation.setUnplaced(unplaced() + unavailable);
+        return allocation;
+    }
+
+    private int[] currentClustersFirst() {
+        int[] candidates = ranking.ranked();
+        return IntStream.concat(
+                        Arrays.stream(candidates).filter(context::isAssignedTo),
+                        Arrays.stream(candidates).filter(c -> !context.isAssignedTo(c)))
+                .toArray();
+    }
+
+    /**
+ * Places an object without replicas. Duplicate mode uses all candidates; Divide mode keeps the current clusters, or else takes the best one.
+ */
+    private void chooseClustersWithoutReplicas() {
+        if (rule.mode() == ReplicaRule.Mode.Duplicate) {
+            Arrays.stream(ranked).limit(maxClusters()).forEach(allocation::choose);
+            return;
+        }
+        int[] currentClusters = Arrays.stream(ranked).filter(context::isAssignedTo).limit(maxClusters()).toArray();
+        Arrays.stream(currentClusters.length == 0 ? ranked : currentClusters)
+                .limit(currentClusters.length == 0 ? 1 : currentClusters.length)
+                .forEach(allocation::choose);
+    }
+
+    /**
+ * Returns the desired replica count, capped by the quotas.
+ */
+    private int admittedReplicas() {
+        return Math.min(replicas, context.quota().maxTotal());
+    }
+
+    /**
+ * Duplicates to the first cluster group that can take any replica, preferring clusters that fit a full copy.
+ */
+    private void duplicate(TopologySpreader spreader) {
+        int[] withCapacity = Arrays.stream(ranked).filter(c -> ranking.maxReplicas(c) > 0).toArray();
+        int[] fullFitFirst =
+                IntStream.concat(
+                                Arrays.stream(withCapacity).filter(c -> ranking.maxReplicas(c) >= replicas),
+                                Arrays.stream(withCapacity).filter(c -> ranking.maxReplicas(c) < replicas))
+                        .toArray();
+        for (BitSet group : clusterGroups()) {
+            int[] usable = Arrays.stream(fullFitFirst).filter(group::get).toArray();
+            duplicateTo(spreader.select(replicas, usable));
+            if (!allocation.isEmpty()) {
+                return;
+            }
+        }
+        if (context.quota().maxTotal() == 0) {
+            allocation.addBlockedByQuota(replicas);
+        }
+    }
+
+    /**
+ * Keeps the current replicas, then gives the remaining quota to the best clusters.
+ */
+    private void duplicateTo(int[] clusters) {
+        int remainingQuota = context.quota().maxTotal();
+        for (int c : clusters) {
+            int retained = Math.min(context.replicasOn(c), Math.min(replicas, ranking.maxReplicas(c)));
+            allocation.add(c, retained);
+            remainingQuota -= retained;
+        }
+        for (int c : clusters) {
+            int needed = Math.min(replicas, ranking.maxReplicas(c)) - allocation.share(c);
+            int added = Math.min(needed, remainingQuota);
+            allocation.add(c, added);
+            remainingQuota -= added;
+            allocation.addBlockedByQuota(needed - added);
+            excludedByQuota += allocation.share(c) == 0 ? needed : 0;
+        }
+    }
+
+    /**
+ * Fills the cluster groups in order.
+ */
+    private void divide(TopologySpreader spreader) {
+        for (BitSet group : clusterGroups()) {
+            int[] unused =
+                    Arrays.stream(ranked)
+                            .filter(c -> group.get(c) && !allocation.isChosen(c))
+                            .toArray();
+            spreader.divide(admittedReplicas() - allocation.placed(), unused, allocation);
+            if (isIndivisible() && !allocation.isEmpty()) {
+                break;
+            }
+        }
+        allocation.addBlockedByQuota(replicas - admittedReplicas());
+    }
+
+    /**
+ * Returns the policy's cluster groups in fill order, or one group of all clusters.
+ */
+    private List<BitSet> clusterGroups() {
+        return policy.clusterGroups().isEmpty()
+                ? List.of(context.fleet().allowed(ClusterAffinity.ANY))
+                : policy.clusterGroups().stream()
+                        .map(group -> context.fleet().allowed(group.clusterAffinity()))
+                        .toList();
+    }
+
+    private TopologySpreader newSpreader() {
+        DivisionStrategy division = Objects.requireNonNull(profile.divisions().get(rule.division()));
+        return new TopologySpreader(
+                ranking,
+                rule.avoidDisruption() ? new NonDisruptiveDivision(division) : division,
+                spreadLevels(),
+                weights(),
+                rule);
+    }
+
+    /**
+ * Returns the spread rules, outermost first. The last one is always by cluster.
+ */
+    private List<SpreadRule> spreadLevels() {
+        if (policy.spread().isEmpty()) {
+            return List.of(
+                    new SpreadRule(SpreadRule.CLUSTER, rule.minClusters(), rule.maxClusters(), 0));
+        }
+        List<SpreadRule> levels = new ArrayList<>(policy.spread());
+        if (!levels.getLast().by().equals(SpreadRule.CLUSTER)) {
+            levels.add(new SpreadRule(SpreadRule.CLUSTER, 0, 0, 0));
+        }
+        return levels;
+    }
+
+    /**
+ * Returns each cluster's weight from the first matching policy entry, or all ones if the policy uses no weights.
+ */
+    private int[] weights() {
+        int[] weights = new int[context.clusterCount()];
+        if (rule.division() != ReplicaRule.Division.Weighted || rule.weights().isEmpty()) {
+            Arrays.fill(weights, 1);
+            return weights;
+        }
+        for (ReplicaRule.Weight weight : rule.weights().reversed()) {
+            BitSet matching = context.fleet().allowed(weight.clusters());
+            matching.stream().forEach(c -> weights[c] = weight.weight());
+        }
+        return weights;
+    }
+
+    /**
+ * Leaves replicas that fit nowhere else on their current cluster, unless it is forbidden. Prefers candidates, then clusters under eviction, then clusters that are not ready.
+ * @return the number left on lost clusters; they stay assigned but count as unplaced
+ */
+    private int retainUnplaceable() {
+        boolean divided =
+                rule.mode() == ReplicaRule.Mode.Divide && replicas > 0 && !isIndivisible();
+        if (!context.isPlaced() || (!allocation.isEmpty() && !divided)) {
+            return 0;
+        }
+        int missing = divided ? Math.max(0, admittedReplicas() - allocation.placed()) : Integer.MAX_VALUE;
+        int unavailable = 0;
+        for (int c : fallbackClusters()) {
+            int retained = Math.min(missing, Math.max(0, context.replicasOn(c) - allocation.share(c)));
+            if (retained == 0 && replicas > 0) {
+                continue;
+            }
+            allocation.add(c, retained);
+            allocation.choose(c);
+            missing -= retained;
+            boolean isAvailable = context.fleet().isReady(c) || ranking.filterResults().get(c).keepsReplicas();
+            unavailable += isAvailable ? 0 : retained;
+        }
+        return unavailable;
+    }
+
+    /**
+ * Leaves refused replicas in place if no other cluster takes them, so that they start as soon as the refusal ends.
+ * @return their number; they stay assigned but count as unplaced
+ */
+    private int retainRefused() {
+        boolean divided = rule.mode() == ReplicaRule.Mode.Divide;
+        int total = 0;
+        for (int c : context.stuckClusters()) {
+            boolean replaced =
+                    !allocation.isChosen(c)
+                            && (divided
+                                    ? isIndivisible() && !allocation.isEmpty()
+                                    : allocation.chosen().length >= previousClusterCount());
+            int missing =
+                    divided
+                            ? admittedReplicas() - allocation.placed()
+                            : Math.min(
+                                    replicas - allocation.share(c),
+                                    context.quota().maxTotal() - allocation.placed());
+            int retained = Math.min(missing, context.refusedOn(c));
+            if (retained > 0 && !replaced && ranking.filterResults().get(c).keepsReplicas()) {
+                allocation.add(c, retained);
+                total += retained;
+            }
+        }
+        return total;
+    }
+
+    private long previousClusterCount() {
+        return Math.min(maxClusters(), IntStream.range(0, context.clusterCount()).filter(context::isAssignedTo).count());
+    }
+
+    private List<Integer> fallbackClusters() {
+        List<Integer> currentClusters = new ArrayList<>();
+        Arrays.stream(ranked).filter(context::isAssignedTo).forEach(currentClusters::add);
+        IntStream.range(0, context.clusterCount())
+                .filter(c -> context.isAssignedTo(c) && ranking.filterResults().get(c) == FilterResult.EVICT)
+                .boxed()
+                .sorted(Comparator.comparing(c -> !context.fleet().isReady(c)))
+                .forEach(currentClusters::add);
+        return currentClusters;
+    }
+
+    /**
+ * Returns the number of unassigned replicas. In Duplicate mode this is the shortfall summed over the target clusters, or one full copy if nothing is placed.
+ */
+    private int unplaced() {
+        int placed = allocation.placed();
+        if (rule.mode() == ReplicaRule.Mode.Divide) {
+            return Math.max(0, replicas - placed);
+        }
+        return placed == 0
+                ? replicas
+                : excludedByQuota
+                        + Arrays.stream(allocation.chosen())
+                                .map(allocation::share)
+                                .filter(share -> share > 0)
+                                .map(share -> Math.max(0, replicas - share))
+                                .sum();
+    }
+
+    private boolean isIndivisible() {
+        return context.request().workload().ref().isBatch();
+    }
+
+    private int maxClusters() {
+        return rule.maxClusters() == 0 ? Integer.MAX_VALUE : rule.maxClusters();
+    }
+}

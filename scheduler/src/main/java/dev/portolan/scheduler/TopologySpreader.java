@@ -1,0 +1,374 @@
+package dev.portolan.scheduler;
+
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.SpreadRule;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.divide.BestSubset;
+import dev.portolan.scheduler.divide.DivisionStrategy;
+import dev.portolan.scheduler.divide.ShareBounds;
+import dev.portolan.scheduler.divide.DivisionSlot;
+import dev.portolan.scheduler.divide.MinimumSpread;
+import dev.portolan.scheduler.explain.ClusterRanking;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Applies a policy's spread rules by dividing replicas recursively, for example over regions, then zones, then clusters.
+ * 
+ * <p>On each level it chooses the best groups that together fit the replicas under the inner rules, and applies the division strategy. Groups that can satisfy the inner minimums come first. If {@code maxGroups} forces a choice, groups then rank by the mean score of a trial division; otherwise by their best cluster. One instance serves one decision.
+ */
+final class TopologySpreader {
+    /**
+ * Mean scores are rounded to 10^-8. On a tie, the group with the best cluster wins.
+ */
+    private static final double SCORE_SCALE = 1e8;
+
+    /**
+     * The work that one decision may spend on trial divisions, counted as clusters times replicas.
+     * Trials nest, so each rule could double the work. Past the budget, groups rank by their best
+     * cluster.
+     */
+    private static final long TRIAL_BUDGET = 4_000_000;
+
+    /** The cost of grouping one cluster on one level, in the unit of {@link #TRIAL_BUDGET}. */
+    private static final int GROUPING_COST = 64;
+
+    /** Receives the replicas that a division gives to each cluster. */
+    private interface ShareSink {
+        void add(int cluster, int replicas);
+    }
+
+    /** The mean score of the replicas that were added. */
+    private final class MeanScore implements ShareSink {
+        private double sum;
+        private long count;
+
+        @Override
+        public void add(int cluster, int replicas) {
+            if (replicas > 0) {
+                sum += replicas * ranking.totalScore(cluster);
+                count += replicas;
+            }
+        }
+
+        long scaledMean() {
+            return count == 0 ? 0 : Math.round(SCORE_SCALE * sum / count);
+        }
+    }
+
+    /** A group's clusters, and the mean score that replicas would have there. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record ScoredGroup(int[] clusters, long score) {}
+
+    private static final Comparator<ScoredGroup> BEST_FIRST =
+            Comparator.comparingLong(ScoredGroup::score).reversed();
+
+    private final ClusterRanking ranking;
+    private final DivisionStrategy division;
+    private final ReplicaRule replicaRule;
+    private final List<SpreadRule> levels;
+    private final int[] weights;
+    private final int[] caps;
+    private final int[] floors;
+    private final SpreadTopology topology;
+    private long trialBudget = TRIAL_BUDGET;
+
+    /**
+ * @param levels the spread rules, outermost first; the last one is by cluster
+ * @param weights by cluster; a cluster of weight 0 gets only its minimum
+ */
+    TopologySpreader(
+            ClusterRanking ranking,
+            DivisionStrategy division,
+            List<SpreadRule> levels,
+            int[] weights,
+            ReplicaRule replicaRule) {
+        this.ranking = ranking;
+        this.division = division;
+        this.replicaRule = replicaRule;
+        this.levels = levels;
+        this.topology = new SpreadTopology(ranking.context().fleet(), levels);
+        this.weights = weights;
+        this.caps = new int[weights.length];
+        this.floors = new int[weights.length];
+        Arrays.setAll(caps, ranking::maxReplicas);
+        for (ReplicaRule.Limit limit : replicaRule.limits().reversed()) {
+            ranking.context().fleet().allowed(limit.clusters()).stream()
+                    .forEach(c -> {
+                        caps[c] =
+                                limit.max() == 0
+                                        ? ranking.maxReplicas(c)
+                                        : Math.min(ranking.maxReplicas(c), limit.max());
+                        floors[c] = Math.min(caps[c], limit.min());
+                    });
+        }
+        for (int c = 0; c < weights.length; c++) {
+            caps[c] = weights[c] == 0 ? floors[c] : caps[c];
+        }
+    }
+
+    /**
+ * Adds as many of the replicas as fit to the allocation.
+ * @param ranked the usable clusters, best first
+ */
+    void divide(int replicas, int[] ranked, ReplicaAllocation allocation) {
+        int[] usable = Arrays.stream(ranked).filter(c -> caps[c] > 0).toArray();
+        divide(0, replicas, usable, allocation::add);
+    }
+
+    /**
+ * Selects the clusters that each get a full copy of the workload.
+ * @param ranked the usable clusters; the ones that fit all {@code replicas} come first
+ */
+    int[] select(int replicas, int[] ranked) {
+        return select(0, replicas, ranked);
+    }
+
+    private int[] select(int level, int replicas, int[] clusters) {
+        SpreadRule rule = levels.get(level);
+        if (level == levels.size() - 1) {
+            return Arrays.copyOf(clusters, rule.allowedGroups(clusters.length));
+        }
+        List<int[]> groups =
+                topology.groups(level, clusters).stream()
+                        .map(group -> select(level + 1, replicas, group))
+                        .toList();
+        int maxGroups = rule.allowedGroups(groups.size());
+        if (!keepsCurrentGroups(clusters)) {
+            if (maxGroups < groups.size()) {
+                groups =
+                        rankByTrial(
+                                groups,
+                                (group, mean) ->
+                                        Arrays.stream(group)
+                                                .forEach(c ->
+                                                        mean.add(
+                                                                c,
+                                                                Math.min(
+                                                                        replicas,
+                                                                        ranking.maxReplicas(c)))));
+            }
+            groups =
+                    topology.satisfyingFirst(level + 1, groups).stream()
+                            .sorted(
+                                    Comparator.comparing(
+                                            group -> ranking.maxReplicas(group[0]) < replicas))
+                            .toList();
+        }
+        List<int[]> selected = new ArrayList<>();
+        for (int[] group : groups) {
+            if (selected.size() < Math.max(1, rule.minGroups()) || isEligible(level, group)) {
+                selected.add(group);
+            }
+        }
+        return selected.stream().limit(maxGroups).flatMapToInt(Arrays::stream).toArray();
+    }
+
+    private void divide(int level, int replicas, int[] clusters, ShareSink allocation) {
+        SpreadRule rule = levels.get(level);
+        if (level == levels.size() - 1) {
+            divideAmong(rule, replicas, clusters, allocation);
+            return;
+        }
+        int minimum = topology.minClusters(level + 1);
+        List<int[]> groups =
+                keepsCurrentGroups(clusters)
+                        ? topology.groups(level, clusters)
+                        : orderByPreference(level, replicas, topology.groups(level, clusters));
+        List<DivisionSlot> allSlots = groups.stream().map(group -> toSlot(level + 1, group)).toList();
+        int[] chosen =
+                minimum > 1
+                        ? chooseEligible(level, replicas, groups, allSlots)
+                        : choose(rule, replicas, allSlots);
+        List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
+        int[] shares = divideOverSlots(rule, replicas, slots);
+        int[] minReplicas =
+                replicaRule.limits().isEmpty()
+                        ? new int[chosen.length]
+                        : Arrays.stream(chosen)
+                                .map(i -> topology.maxTotal(level + 1, groups.get(i), floors))
+                                .toArray();
+        raiseToMinimums(shares, slots, Arrays.stream(minReplicas), replicas);
+        ShareBounds.limitSkew(shares, slots, rule.maxSkew());
+        if (minimum > 1) {
+            Arrays.setAll(
+                    minReplicas,
+                    i -> Math.max(minReplicas[i], Math.min(minimum, groups.get(chosen[i]).length)));
+            MinimumSpread.ensureMinShares(shares, slots, minReplicas);
+            ShareBounds.limitSkew(shares, slots, rule.maxSkew());
+        }
+        for (int i = 0; i < chosen.length; i++) {
+            divide(level + 1, shares[i], groups.get(chosen[i]), allocation);
+        }
+    }
+
+    /**
+     * Chooses among the eligible groups, and no more of them than can each get their inner minimum.
+     * Chooses among all groups if that would break this level's own rule or leave replicas
+     * unplaced.
+     */
+    private int[] chooseEligible(int level, int replicas, List<int[]> groups, List<DivisionSlot> allSlots) {
+        SpreadRule rule = levels.get(level);
+        int[] complete =
+                IntStream.range(0, allSlots.size())
+                        .filter(i -> topology.canSatisfy(level + 1, groups.get(i)))
+                        .toArray();
+        int maxGroups = topology.maxGroups(level, replicas);
+        // Count only groups that satisfy the inner minimums. Counting groups in use too could
+        // change the next decision.
+        long capacity =
+                Arrays.stream(complete)
+                        .mapToLong(i -> allSlots.get(i).cap())
+                        .sorted()
+                        .skip(Math.max(0, complete.length - maxGroups))
+                        .sum();
+        if (capacity < replicas || !topology.mayRestrictTo(level, complete.length, floors)) {
+            return choose(rule, replicas, allSlots);
+        }
+        int[] eligible =
+                IntStream.range(0, allSlots.size())
+                        .filter(i -> isEligible(level, groups.get(i)))
+                        .toArray();
+        if (replicaRule.avoidDisruption()) {
+            maxGroups = rule.allowedGroups(Math.max(maxGroups, (int) groups.stream().filter(this::isInUse).count()));
+        }
+        var narrowed = new SpreadRule(rule.by(), rule.minGroups(), maxGroups, rule.maxSkew());
+        int[] chosen =
+                choose(narrowed, replicas, Arrays.stream(eligible).mapToObj(allSlots::get).toList());
+        return Arrays.stream(chosen).map(i -> eligible[i]).toArray();
+    }
+
+    /** A group in use stays eligible, so that the loss of a zone does not evacuate its region. */
+    private boolean isEligible(int level, int[] group) {
+        return topology.canSatisfy(level + 1, group) || isInUse(group);
+    }
+
+    private boolean keepsCurrentGroups(int[] clusters) {
+        return replicaRule.avoidDisruption() && isInUse(clusters);
+    }
+
+    private boolean isInUse(int[] clusters) {
+        return Arrays.stream(clusters).anyMatch(ranking.context()::isAssignedTo);
+    }
+
+    private void divideAmong(SpreadRule rule, int replicas, int[] clusters, ShareSink allocation) {
+        List<DivisionSlot> allSlots = new ArrayList<>(clusters.length);
+        for (int c : clusters) {
+            allSlots.add(new DivisionSlot(caps[c], ranking.context().replicasOn(c), weights[c]));
+        }
+        int[] chosen = choose(rule, replicas, allSlots);
+        List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
+        int[] shares = divideOverSlots(rule, replicas, slots);
+        ShareBounds.limitSkew(shares, slots, rule.maxSkew());
+        raiseToMinimums(shares, slots, Arrays.stream(chosen).map(i -> floors[clusters[i]]), replicas);
+        for (int i = 0; i < chosen.length; i++) {
+            allocation.add(clusters[chosen[i]], shares[i]);
+        }
+    }
+
+    /**
+ * Returns the indexes of the best slots that together fit the replicas. For an even division, prefers slots that each fit an equal share.
+ */
+    private int[] choose(SpreadRule rule, int replicas, List<DivisionSlot> slots) {
+        int[] caps = slots.stream().mapToInt(DivisionSlot::cap).toArray();
+        int maxGroups = rule.allowedGroups(caps.length);
+        if (replicaRule.division() == ReplicaRule.Division.Pack
+                && replicaRule.limits().isEmpty()
+                && rule.minGroups() > 1
+                && rule.maxSkew() == 0) {
+            int[] packed = pack(rule.minGroups(), replicas, slots, caps);
+            if (packed.length > 0 && packed.length < maxGroups) {
+                return packed;
+            }
+        }
+        if (maxGroups == caps.length) {
+            return IntStream.range(0, maxGroups).toArray();
+        }
+        int share = division.maxShare(replicas, maxGroups);
+        if (share < replicas) {
+            int[] cappedShares = Arrays.stream(caps).map(cap -> Math.min(cap, share)).toArray();
+            int[] chosen = BestSubset.choose(cappedShares, maxGroups, replicas);
+            if (Arrays.stream(chosen).map(c -> cappedShares[c]).sum() >= replicas) {
+                return chosen;
+            }
+        }
+        return BestSubset.choose(caps, maxGroups, replicas);
+    }
+
+    /**
+ * Returns the best slots if the minimum number of them fits all replicas and includes every slot in use. Otherwise returns an empty array.
+ */
+    private static int[] pack(int minGroups, int replicas, List<DivisionSlot> slots, int[] caps) {
+        int[] inUse =
+                IntStream.range(0, caps.length).filter(i -> slots.get(i).current() > 0).toArray();
+        int[] best = BestSubset.choose(caps, Math.max(minGroups, inUse.length), replicas);
+        boolean isEnough = Arrays.stream(best).mapToLong(i -> caps[i]).sum() >= replicas;
+        boolean keepsAll = Arrays.stream(inUse).allMatch(i -> Arrays.binarySearch(best, i) >= 0);
+        return isEnough && keepsAll ? best : new int[0];
+    }
+
+    private int[] divideOverSlots(SpreadRule rule, int replicas, List<DivisionSlot> slots) {
+        int[] shares = division.divide(replicas, slots);
+        MinimumSpread.ensureMinSlots(shares, slots, rule.minGroups());
+        return shares;
+    }
+
+    private void raiseToMinimums(int[] shares, List<DivisionSlot> slots, IntStream floors, int replicas) {
+        if (!replicaRule.limits().isEmpty()) {
+            int unassigned = replicas - Arrays.stream(shares).sum();
+            ShareBounds.raiseToFloors(shares, slots, floors.toArray(), unassigned);
+        }
+    }
+
+    /** Sorts groups into the order in which they are chosen. */
+    private List<int[]> orderByPreference(int level, int replicas, List<int[]> groups) {
+        int maxGroups = levels.get(level).allowedGroups(groups.size());
+        List<int[]> byScore = groups;
+        if (maxGroups < groups.size()) {
+            int share = Math.ceilDiv(replicas, maxGroups);
+            long cost = groups.stream().mapToLong(group -> trialCost(level, share, group)).sum();
+            if (cost <= trialBudget) {
+                trialBudget -= cost;
+                byScore = rankByTrial(groups, (group, mean) -> divide(level + 1, share, group, mean));
+            }
+        }
+        return topology.satisfyingFirst(level + 1, byScore);
+    }
+
+    private long trialCost(int level, int share, int[] group) {
+        long placed = Math.min(share, Arrays.stream(group).mapToLong(c -> caps[c]).sum());
+        return group.length * (placed + GROUPING_COST) * (levels.size() - 1 - level);
+    }
+
+    private List<int[]> rankByTrial(List<int[]> groups, BiConsumer<int[], ShareSink> trial) {
+        List<ScoredGroup> scored = new ArrayList<>();
+        for (int[] group : groups) {
+            var mean = new MeanScore();
+            trial.accept(group, mean);
+            scored.add(new ScoredGroup(group, mean.scaledMean()));
+        }
+        return scored.stream().sorted(BEST_FIRST).map(ScoredGroup::clusters).toList();
+    }
+
+    /**
+ * Aggregates a group into one slot, whose capacity respects the rules from {@code level} inward.
+ */
+    private DivisionSlot toSlot(int level, int[] clusters) {
+        long current = 0;
+        long weight = 0;
+        for (int c : clusters) {
+            current += Math.min(caps[c], ranking.context().replicasOn(c));
+            weight += weights[c];
+        }
+        return new DivisionSlot(topology.maxTotal(level, clusters, caps), saturatedInt(current), saturatedInt(weight));
+    }
+
+    private static int saturatedInt(long count) {
+        return (int) Math.min(count, Integer.MAX_VALUE);
+    }
+}

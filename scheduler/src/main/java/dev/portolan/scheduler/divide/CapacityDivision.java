@@ -1,0 +1,30 @@
+package dev.portolan.scheduler.divide;
+
+import java.util.List;
+
+/**
+ * Divides new replicas in proportion to free capacity. Existing replicas stay, because free capacity changes constantly. A scale-down removes replicas in proportion to the current shares.
+ */
+public final class CapacityDivision implements DivisionStrategy {
+    @Override
+    public int[] divide(int replicas, List<DivisionSlot> slots) {
+        int[] retained = slots.stream().mapToInt(DivisionSlot::retainable).toArray();
+        int[] zeros = new int[slots.size()];
+        long totalRetained = 0;
+        for (int count : retained) {
+            totalRetained += count;
+        }
+        if (totalRetained >= replicas) {
+            return WebsterApportionment.apportion(replicas, retained, retained, zeros, retained);
+        }
+        int[] spare = new int[slots.size()];
+        for (int i = 0; i < spare.length; i++) {
+            spare[i] = slots.get(i).cap() - retained[i];
+        }
+        int[] shares = WebsterApportionment.apportion((int) (replicas - totalRetained), spare, spare, zeros, retained);
+        for (int i = 0; i < shares.length; i++) {
+            shares[i] += retained[i];
+        }
+        return shares;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.portolan.scheduler.explain;
+
+import dev.portolan.scheduler.filter.ClusterFilter;
+import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.filter.FilterResults;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.score.ClusterScorer;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The filter results and scores of all clusters for one scheduling decision. Clusters are identified by fleet index. Immutable.
+ */
+public final class ClusterRanking {
+    private static final int INDEX_BITS = 20;
+
+    /**
+ * Scores are rounded to 10^-8 for ranking. The cluster name breaks ties.
+ */
+    private static final double SCORE_SCALE = 1e8;
+
+    private static final double MAX_SCORE = 100;
+
+    private final SchedulingContext context;
+    private final FilterResults filterResults;
+    private final List<ClusterScorer> scorers;
+    private final double[] weights;
+
+    /**
+ * The clusters that passed the filters, ascending. The score arrays use the same order.
+ */
+    private final int[] candidates;
+
+    private final double[][] values;
+    private final double[] totals;
+
+    private ClusterRanking(SchedulingContext context, FilterResults filterResults, List<ClusterScorer> scorers) {
+        this.context = context;
+        this.filterResults = filterResults;
+        this.scorers = scorers;
+        this.weights = scorers.stream().mapToDouble(scorer -> scorer.weight(context)).toArray();
+        this.candidates = findCandidates();
+        this.values = new double[scorers.size()][];
+        this.totals = new double[candidates.length];
+        double totalWeight = Arrays.stream(weights).sum();
+        for (int s = 0; s < values.length; s++) {
+            if (weights[s] > 0) {
+                values[s] = scorers.get(s).score(context, candidates);
+                for (int i = 0; i < totals.length; i++) {
+                    totals[i] += weights[s] * values[s][i] / totalWeight;
+                }
+            }
+        }
+    }
+
+    public static ClusterRanking of(SchedulingContext context, List<ClusterFilter> filters, List<ClusterScorer> scorers) {
+        return new ClusterRanking(context, FilterResults.evaluate(context, filters), scorers);
+    }
+
+    private int[] findCandidates() {
+        int[] found = new int[context.clusterCount()];
+        int count = 0;
+        for (int c = 0; c < found.length; c++) {
+            if (isCandidate(c)) {
+                found[count] = c;
+                count++;
+            }
+        }
+        return Arrays.copyOf(found, count);
+    }
+
+    public SchedulingContext context() {
+        return context;
+    }
+
+    public FilterResults filterResults() {
+        return filterResults;
+    }
+
+    /**
+ * Returns true if the cluster may take the workload, or already has it and may keep it.
+ */
+    public boolean isCandidate(int cluster) {
+        FilterResult result = filterResults.get(cluster);
+        return result == FilterResult.ALLOW || (result == FilterResult.KEEP_ONLY && context.isAssignedTo(cluster));
+    }
+
+    /**
+ * Returns the maximum replicas for a cluster. A candidate's current replicas always count as fitting.
+ */
+    public int maxReplicas(int cluster) {
+        return switch (filterResults.get(cluster)) {
+            case ALLOW ->
+                    Math.max(
+                            Math.min(context.fit().maxPods(cluster), context.quota().maxOn(cluster)),
+                            context.replicasOn(cluster));
+            case KEEP_ONLY -> context.replicasOn(cluster);
+            case EVICT, FORBID -> 0;
+        };
+    }
+
+    /**
+ * Returns the candidates by descending score, then by name.
+ */
+    public int[] ranked() {
+        long[] keys = new long[candidates.length];
+        for (int i = 0; i < keys.length; i++) {
+            long scoreDeficit = Math.round((MAX_SCORE - totals[i]) * SCORE_SCALE);
+            keys[i] = scoreDeficit << INDEX_BITS | candidates[i];
+        }
+        Arrays.sort(keys);
+        int[] ranked = new int[keys.length];
+        for (int i = 0; i < ranked.length; i++) {
+            ranked[i] = (int) (keys[i] & ((1 << INDEX_BITS) - 1));
+        }
+        return ranked;
+    }
+
+    /**
+ * Returns the weighted mean of a cluster's scores, from 0 to 100, or 0 if it is not a candidate.
+ */
+    public double totalScore(int cluster) {
+        int index = Arrays.binarySearch(candidates, cluster);
+        return index < 0 ? 0 : totals[index];
+    }
+
+    /**
+ * Receives each of a candidate's scores that has a positive weight.
+ */
+    interface ScoreVisitor {
+        void visit(ClusterScorer scorer, double weight, double value);
+    }
+
+    void forEachScore(int cluster, ScoreVisitor visitor) {
+        int index = Arrays.binarySearch(candidates, cluster);
+        for (int s = 0; index >= 0 && s < weights.length; s++) {
+            if (weights[s] > 0) {
+                visitor.visit(scorers.get(s), weights[s], values[s][index]);
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.portolan.scheduler.filter;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.policy.LabelSelector;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+
+import java.util.BitSet;
+
+/**
+ * Enforces the policy's {@code clusterAffinity}: names, exclusions, labels, provider, region and zone.
+ */
+public final class ClusterAffinityFilter implements ClusterFilter {
+    @Override
+    public String name() {
+        return "affinity";
+    }
+
+    @Override
+    public void apply(SchedulingContext context, FilterResults results) {
+        BitSet allowed = context.fleet().allowed(affinity(context));
+        for (int c = allowed.nextClearBit(0); c < context.clusterCount(); c = allowed.nextClearBit(c + 1)) {
+            results.reject(c, FilterResult.EVICT);
+        }
+    }
+
+    @Override
+    public String explainRejection(SchedulingContext context, int cluster) {
+        ClusterAffinity affinity = affinity(context);
+        MemberCluster member = context.member(cluster);
+        String policy = context.request().policy().display();
+        if (!affinity.clusterNames().isEmpty()
+                && !affinity.clusterNames().contains(member.name())) {
+            return policy + " names only " + affinity.clusterNames();
+        }
+        if (affinity.exclude().contains(member.name())) {
+            return policy + " excludes " + member.name();
+        }
+        if (!affinity.labelSelector().map(selector -> selector.matches(member.labels())).orElse(true)) {
+            return policy + " requires labels " + affinity.labelSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " has " + member.labels();
+        }
+        return policy + " requires " + affinity.fieldSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " is in provider \"" + member.spec().provider() + "\", region \"" + member.spec().region() + "\", zones " + member.spec().zones();
+    }
+
+    private static ClusterAffinity affinity(SchedulingContext context) {
+        return context.request().policy().spec().clusterAffinity();
+    }
+}

@@ -1,0 +1,88 @@
+package dev.portolan.scheduler.filter;
+
+import dev.portolan.scheduler.fleet.SchedulingContext;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The combined filter results of all clusters in one decision. On a cluster that has the workload, the strictest result wins, and the earlier filter on a tie. On other clusters, the first rejection wins. Not thread-safe.
+ */
+public final class FilterResults {
+    private static final byte NO_FILTER = -1;
+
+    private final SchedulingContext context;
+    private final List<ClusterFilter> filters;
+    private final FilterResult[] strictest;
+    private final byte[] rejectingFilter;
+    private byte currentFilter;
+
+    private FilterResults(SchedulingContext context, List<ClusterFilter> filters) {
+        this.context = context;
+        this.filters = filters;
+        this.strictest = new FilterResult[context.clusterCount()];
+        this.rejectingFilter = new byte[context.clusterCount()];
+        Arrays.fill(strictest, FilterResult.ALLOW);
+        Arrays.fill(rejectingFilter, NO_FILTER);
+    }
+
+    /**
+ * Runs the filters in order. Supports at most 127.
+ */
+    public static FilterResults evaluate(SchedulingContext context, List<ClusterFilter> filters) {
+        FilterResults results = new FilterResults(context, filters);
+        for (ClusterFilter filter : filters) {
+            filter.apply(context, results);
+            results.currentFilter++;
+        }
+        return results;
+    }
+
+    /**
+ * Returns true if a cluster's result can still change. Expensive filters use this to skip clusters.
+ */
+    public boolean needsEvaluation(int cluster) {
+        return rejectingFilter[cluster] == NO_FILTER || context.isAssignedTo(cluster);
+    }
+
+    /**
+ * Records a rejection by the filter that is currently running.
+ */
+    public void reject(int cluster, FilterResult result) {
+        if (result.isStricterThan(strictest[cluster]) && needsEvaluation(cluster)) {
+            strictest[cluster] = result;
+            rejectingFilter[cluster] = currentFilter;
+        }
+    }
+
+    public FilterResult get(int cluster) {
+        return strictest[cluster];
+    }
+
+    /**
+ * Returns the filter that determined a cluster's result, or null if all filters allow it.
+ */
+    public @Nullable ClusterFilter rejectedBy(int cluster) {
+        return rejectingFilter[cluster] == NO_FILTER ? null : filters.get(rejectingFilter[cluster]);
+    }
+
+    /**
+ * Adds the number of rejected clusters to the map, by filter name.
+ */
+    public void addRejectionCounts(Map<String, Integer> refusals) {
+        int[] counts = new int[filters.size()];
+        for (byte filter : rejectingFilter) {
+            if (filter != NO_FILTER) {
+                counts[filter]++;
+            }
+        }
+        for (int i = 0; i < counts.length; i++) {
+            if (counts[i] > 0) {
+                refusals.merge(filters.get(i).name(), counts[i], Integer::sum);
+            }
+        }
+    }
+}

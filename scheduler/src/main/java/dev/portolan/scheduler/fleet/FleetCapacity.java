@@ -1,0 +1,223 @@
+package dev.portolan.scheduler.fleet;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.workload.NodeConstraints;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The free resources of a fleet's nodes, in arrays indexed by resource and then by node shape or cluster. A node shape stands for a number of nodes with the same resources.
+ * 
+ * <p>Amounts are integers below 2^53, so doubles represent them exactly and the divisions can be vectorized. Immutable.
+ */
+final class FleetCapacity {
+    static final int EPHEMERAL_STORAGE = 2;
+    static final int PODS = 3;
+
+    /**
+ * The first resource indexes. Extended resources follow in name order.
+ */
+    private static final List<String> STANDARD_RESOURCES = List.of("cpu", "memory", "ephemeral-storage", "pods");
+
+    private final List<String> resources;
+
+    /**
+ * The index of each cluster's first node shape, followed by the total number of shapes.
+ */
+    private final int[] firstShape;
+
+    private final int[] nodeCounts;
+    private final double[][] freePerNode;
+    private final double[][] free;
+    private final double[][] offered;
+    private final double[][] allocatable;
+
+    private final List<List<NodeShape>> eligible = new ArrayList<>();
+    private final List<Integer> withoutEligibleNodes = new ArrayList<>();
+
+    /** Counts only the nodes that the constraints allow. */
+    FleetCapacity(List<MemberCluster> members, NodeConstraints constraints) {
+        TreeSet<String> extended = new TreeSet<>();
+        firstShape = new int[members.size() + 1];
+        for (int c = 0; c < members.size(); c++) {
+            MemberCluster.Status status = members.get(c).status();
+            List<NodeShape> shapes = eligibleShapes(status, constraints);
+            eligible.add(shapes);
+            if (shapes.isEmpty() && !status.nodePools().isEmpty()) {
+                withoutEligibleNodes.add(c);
+            }
+            shapes.forEach(shape -> extended.addAll(shape.free().extended().keySet()));
+            firstShape[c + 1] = firstShape[c] + shapes.size();
+        }
+        resources = Stream.concat(STANDARD_RESOURCES.stream(), extended.stream()).toList();
+        nodeCounts = new int[firstShape[members.size()]];
+        freePerNode = new double[resources.size()][nodeCounts.length];
+        free = new double[resources.size()][members.size()];
+        offered = new double[resources.size()][members.size()];
+        allocatable = new double[resources.size()][members.size()];
+        for (int c = 0; c < members.size(); c++) {
+            MemberCluster.Status status = members.get(c).status();
+            for (int s = firstShape[c]; s < firstShape[c + 1]; s++) {
+                nodeCounts[s] = eligible.get(c).get(s - firstShape[c]).count();
+            }
+            ResourceVector usable =
+                    eligible.get(c).size() == status.nodeShapes().size()
+                            ? status.allocatable()
+                            : eligible.get(c).stream()
+                                    .map(shape -> shape.allocatable().times(shape.count()))
+                                    .reduce(ResourceVector.ZERO, ResourceVector::plus);
+            for (int r = 0; r < resources.size(); r++) {
+                for (int s = firstShape[c]; s < firstShape[c + 1]; s++) {
+                    freePerNode[r][s] = amount(eligible.get(c).get(s - firstShape[c]).free(), r);
+                    free[r][c] += freePerNode[r][s] * nodeCounts[s];
+                }
+                allocatable[r][c] = amount(usable, r);
+                offered[r][c] = amount(status.allocatable(), r) - amount(status.foreign(), r);
+            }
+        }
+    }
+
+    private static List<NodeShape> eligibleShapes(
+            MemberCluster.Status status, NodeConstraints constraints) {
+        return status.nodePools().isEmpty()
+                ? status.nodeShapes()
+                : status.nodeShapes().stream()
+                        .filter(shape -> constraints.allows(status.poolOf(shape)))
+                        .toList();
+    }
+
+    List<NodeShape> shapes(int cluster) {
+        return eligible.get(cluster);
+    }
+
+    List<Integer> withoutEligibleNodes() {
+        return Collections.unmodifiableList(withoutEligibleNodes);
+    }
+
+    /**
+ * Returns the indexes of the resources that a pod requests, with -1 for a resource that no node has.
+ */
+    int[] requestedResources(ResourceVector pod) {
+        int[] requested = new int[STANDARD_RESOURCES.size() + pod.extended().size()];
+        int count = 0;
+        for (int r = 0; r < STANDARD_RESOURCES.size(); r++) {
+            if (amount(pod, r) > 0) {
+                requested[count] = r;
+                count++;
+            }
+        }
+        for (var entry : pod.extended().entrySet()) {
+            if (entry.getValue() > 0) {
+                requested[count] = resources.indexOf(entry.getKey());
+                count++;
+            }
+        }
+        return Arrays.copyOf(requested, count);
+    }
+
+    double amount(ResourceVector vector, int resource) {
+        return switch (resource) {
+            case 0 -> vector.cpu().value();
+            case 1 -> vector.memory().value();
+            case EPHEMERAL_STORAGE -> vector.ephemeralStorage().value();
+            case PODS -> vector.pods();
+            default -> vector.extended().getOrDefault(resources.get(resource), 0L);
+        };
+    }
+
+    String resourceName(int resource) {
+        return resources.get(resource);
+    }
+
+    /**
+ * Returns the total free amount on a cluster's eligible nodes.
+ */
+    double free(int resource, int cluster) {
+        return free[resource][cluster];
+    }
+
+    /**
+ * Returns the total allocatable amount on a cluster's eligible nodes.
+ */
+    double allocatable(int resource, int cluster) {
+        return allocatable[resource][cluster];
+    }
+
+    /**
+ * Returns the amount available to Portolan: allocatable minus the usage of pods that it did not place.
+ */
+    double offered(int resource, int cluster) {
+        return offered[resource][cluster];
+    }
+
+    /**
+ * Returns the number of pods that fit in each cluster, counted node by node.
+ * @param requested at least one resource index, none of them -1
+ * @param amounts the pod's request for each of these resources
+ */
+    long[] podsFittingOnNodes(int[] requested, double[] amounts) {
+        double[] podsPerNode = new double[nodeCounts.length];
+        double[] firstFree = freePerNode[requested[0]];
+        for (int s = 0; s < podsPerNode.length; s++) {
+            podsPerNode[s] = firstFree[s] / amounts[0];
+        }
+        for (int i = 1; i < requested.length; i++) {
+            double[] nextFree = freePerNode[requested[i]];
+            double perPod = amounts[i];
+            for (int s = 0; s < podsPerNode.length; s++) {
+                podsPerNode[s] = Math.min(podsPerNode[s], nextFree[s] / perPod);
+            }
+        }
+        long[] fits = new long[firstShape.length - 1];
+        for (int c = 0; c < fits.length; c++) {
+            long sum = 0;
+            for (int s = firstShape[c]; s < firstShape[c + 1]; s++) {
+                sum += (long) nodeCounts[s] * (int) Math.max(0, podsPerNode[s]);
+            }
+            fits[c] = sum;
+        }
+        return fits;
+    }
+
+    /**
+ * Estimates how many fewer pods fit on a cluster's nodes once other workloads' pending pods arrive. Only their total size is known. The estimate is optimistic: it assumes that they first fill the gaps that this pod cannot use.
+ * @param requested see {@link #podsFittingOnNodes}
+ */
+    long podsDisplacedBy(ResourceVector pending, int cluster, int[] requested, double[] amounts) {
+        double pods = pending.pods();
+        double cpu = pending.cpu().value() / pods;
+        double memory = pending.memory().value() / pods;
+        double fitInGaps = 0;
+        for (int s = firstShape[cluster]; s < firstShape[cluster + 1]; s++) {
+            double ownPodsPerNode = Double.POSITIVE_INFINITY;
+            for (int i = 0; i < requested.length; i++) {
+                ownPodsPerNode = Math.min(ownPodsPerNode, freePerNode[requested[i]][s] / amounts[i]);
+            }
+            ownPodsPerNode = Math.floor(Math.max(0, ownPodsPerNode));
+            if (ownPodsPerNode > 1) {
+                // The pod is small relative to the nodes, so the check of total capacity suffices.
+                return 0;
+            }
+            double podsPerNode = pods;
+            for (int i = 0; i < requested.length; i++) {
+                double perPod = requested[i] == 0 ? cpu : requested[i] == 1 ? memory : 0;
+                double leftover = freePerNode[requested[i]][s] - ownPodsPerNode * amounts[i];
+                podsPerNode = perPod > 0 ? Math.min(podsPerNode, leftover / perPod) : podsPerNode;
+            }
+            fitInGaps += nodeCounts[s] * Math.floor(Math.max(0, podsPerNode));
+        }
+        double sizeRatio = 0;
+        for (int i = 0; i < requested.length; i++) {
+            double perPod = requested[i] == 0 ? cpu : requested[i] == 1 ? memory : 0;
+            sizeRatio = Math.max(sizeRatio, perPod / amounts[i]);
+        }
+        return (long) Math.ceil(Math.max(0, pods - fitInGaps) * Math.min(1, sizeRatio));
+    }
+}

@@ -1,0 +1,176 @@
+package dev.portolan.scheduler.fleet;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.FleetView;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.ReplicaRule;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The inputs of one scheduling decision: the workload, its current assignment, the fleet and the time. Filters and scorers read it, and identify clusters by fleet index. Immutable.
+ */
+public final class SchedulingContext {
+    private static final int NOT_ASSIGNED = -1;
+
+    private final FleetIndex fleet;
+    private final FleetView view;
+    private final PlacementRequest request;
+    private final Instant now;
+    private final int[] replicas;
+    private final BitSet stuck = new BitSet();
+    private final Map<Integer, Integer> refused = new HashMap<>();
+    private final WorkloadFit fit;
+    private final QuotaAllowance quota;
+
+    /**
+ * @param fleet the index of the view's members
+ */
+    public SchedulingContext(FleetIndex fleet, FleetView view, PlacementRequest request, Instant now) {
+        this.fleet = fleet;
+        this.view = view;
+        this.request = request;
+        this.now = now;
+        this.replicas = new int[fleet.size()];
+        Arrays.fill(replicas, NOT_ASSIGNED);
+        request.current().ifPresent(placement -> placement.spec().clusters().forEach(this::recordAssignment));
+        request.current()
+                .ifPresent(placement -> placement.status().clusters().forEach(this::releaseStuckReplicas));
+        this.fit = new WorkloadFit(fleet, view.reservedCapacity(), request);
+        this.quota = new QuotaAllowance(fleet, request, currentReplicas());
+    }
+
+    private void recordAssignment(ClusterReplicas share) {
+        int cluster = fleet.indexOf(share.cluster());
+        if (cluster >= 0) {
+            replicas[cluster] = share.replicas();
+        }
+    }
+
+    /**
+ * Unassigns replicas that have been pending or refused for too long, so that they are scheduled again.
+ */
+    private void releaseStuckReplicas(Placement.ClusterStatus clusterStatus) {
+        int cluster = fleet.indexOf(clusterStatus.cluster());
+        if (cluster < 0) {
+            return;
+        }
+        if (replicas[cluster] > 0
+                && clusterStatus.pendingDeadline().filter(until -> !until.isAfter(now)).isPresent()) {
+            if (!isStartedBatch(clusterStatus)) {
+                // The report may still count pending pods that an earlier decision has moved.
+                replicas[cluster] =
+                        Math.min(
+                                replicas[cluster],
+                                Math.max(clusterStatus.ready(), replicas[cluster] - clusterStatus.pending()));
+            }
+            stuck.set(cluster);
+        }
+        clusterStatus.refusal()
+                .filter(refusal -> !refusal.movesAt().isAfter(now))
+                .ifPresent(refusal -> capAtAccepted(cluster, refusal.accepted()));
+    }
+
+    /**
+ * A Job moves only as a unit, so one running or succeeded pod keeps its whole share in place.
+ */
+    private boolean isStartedBatch(Placement.ClusterStatus clusterStatus) {
+        return request.workload().ref().isBatch()
+                && (clusterStatus.ready() > 0 || clusterStatus.observed().pods() > 0);
+    }
+
+    private void capAtAccepted(int cluster, int accepted) {
+        refused.put(cluster, Math.max(0, replicas[cluster] - accepted));
+        replicas[cluster] = Math.min(replicas[cluster], accepted);
+        stuck.set(cluster);
+    }
+
+    /**
+ * Returns the assigned replicas that a cluster refuses to create. {@link #replicasOn} excludes them.
+ */
+    public int refusedOn(int cluster) {
+        return refused.getOrDefault(cluster, 0);
+    }
+
+    /**
+ * Returns the clusters where replicas have been pending or refused for too long.
+ */
+    public int[] stuckClusters() {
+        return stuck.stream().toArray();
+    }
+
+    private int[] currentReplicas() {
+        return Arrays.stream(replicas).map(count -> Math.max(0, count)).toArray();
+    }
+
+    public int clusterCount() {
+        return replicas.length;
+    }
+
+    public FleetIndex fleet() {
+        return fleet;
+    }
+
+    public FleetView view() {
+        return view;
+    }
+
+    public PlacementRequest request() {
+        return request;
+    }
+
+    public Instant now() {
+        return now;
+    }
+
+    public WorkloadFit fit() {
+        return fit;
+    }
+
+    public QuotaAllowance quota() {
+        return quota;
+    }
+
+    public MemberCluster member(int cluster) {
+        return fleet.member(cluster);
+    }
+
+    /**
+ * Returns true if the workload is assigned to the cluster, possibly with zero replicas.
+ */
+    public boolean isAssignedTo(int cluster) {
+        return replicas[cluster] != NOT_ASSIGNED;
+    }
+
+    /**
+ * Returns true if the workload is assigned to at least one cluster.
+ */
+    public boolean isPlaced() {
+        return request.current()
+                .filter(placement -> !placement.spec().clusters().isEmpty())
+                .isPresent();
+    }
+
+    /**
+ * Returns the minimum replicas that a new cluster must take: all of them for a Job in Divide mode, which cannot be split, and otherwise one.
+ */
+    public int minimumShare() {
+        return request.workload().ref().isBatch()
+                        && request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
+                ? Math.max(1, request.workload().replicas())
+                : 1;
+    }
+
+    /**
+ * Returns the replicas currently assigned to a cluster, except stuck ones.
+ */
+    public int replicasOn(int cluster) {
+        return Math.max(0, replicas[cluster]);
+    }
+}

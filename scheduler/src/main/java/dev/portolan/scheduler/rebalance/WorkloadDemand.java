@@ -1,0 +1,207 @@
+package dev.portolan.scheduler.rebalance;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.scheduler.SchedulerProfile;
+import dev.portolan.scheduler.RuleViolationCounter;
+import dev.portolan.scheduler.filter.CapacityFilter;
+import dev.portolan.scheduler.filter.ClusterFilter;
+import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.filter.FilterResults;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.score.FreeCapacityScorer;
+import dev.portolan.scheduler.score.ClusterScorer;
+import dev.portolan.scheduler.score.StabilityScorer;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * One workload as the rebalancer models it: its replicas, and its limit and cost on each cluster, independent of other workloads. Clusters are identified by fleet index. Immutable.
+ */
+public final class WorkloadDemand {
+    private static final double MAX_SCORE = 100;
+
+    private final PlacementRequest request;
+    private final int[] current;
+    private final int[] maxReplicas;
+    private final double[] costs;
+    private final double moveCost;
+    private final double capacityWeight;
+    private final RuleViolationCounter violationCounter;
+
+    private final boolean allOrNothing;
+
+    private WorkloadDemand(
+            PlacementRequest request,
+            int[] current,
+            int[] maxReplicas,
+            double[] costs,
+            double moveCost,
+            double capacityWeight,
+            RuleViolationCounter violationCounter,
+            boolean allOrNothing) {
+        this.request = request;
+        this.current = current;
+        this.maxReplicas = maxReplicas;
+        this.costs = costs;
+        this.moveCost = moveCost;
+        this.capacityWeight = capacityWeight;
+        this.violationCounter = violationCounter;
+        this.allOrNothing = allOrNothing;
+    }
+
+    /**
+ * Returns true if the policy leaves a choice. Duplication and fixed weights leave none.
+ */
+    static boolean isRebalanceable(PlacementRequest request) {
+        ReplicaRule rule = request.policy().spec().replicas();
+        return request.workload().replicas() > 0
+                && rule.mode() == ReplicaRule.Mode.Divide
+                && rule.division() != ReplicaRule.Division.Weighted;
+    }
+
+    static WorkloadDemand of(SchedulerProfile profile, SchedulingContext context) {
+        List<ClusterFilter> filters =
+                profile.filters().stream()
+                        .filter(filter -> !(filter instanceof CapacityFilter))
+                        .toList();
+        FilterResults results = FilterResults.evaluate(context, filters);
+        int[] current = IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
+        int[] maxReplicas = new int[current.length];
+        BitSet allowed = new BitSet();
+        BitSet leaving = new BitSet();
+        for (int c = 0; c < maxReplicas.length; c++) {
+            FilterResult result = results.get(c);
+            boolean admits = result == FilterResult.ALLOW;
+            maxReplicas[c] = admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
+            allowed.set(c, maxReplicas[c] > 0);
+            leaving.set(c, !result.keepsReplicas());
+        }
+        PlacementRequest request = context.request();
+        return new WorkloadDemand(
+                request,
+                current,
+                maxReplicas,
+                costs(profile.scorers(), context),
+                MAX_SCORE * new StabilityScorer().weight(request),
+                new FreeCapacityScorer().weight(request),
+                new RuleViolationCounter(
+                        context.fleet(),
+                        request.policy().spec(),
+                        allowed,
+                        leaving,
+                        (int) IntStream.of(current).filter(share -> share > 0).count()),
+                request.policy().spec().replicas().allOrNothing() && !context.isPlaced());
+    }
+
+    /**
+ * Counts by allocatable rather than free resources, because the search may move other workloads away.
+ */
+    private static int podsOnEmptyNodes(SchedulingContext context, int cluster) {
+        MemberCluster.Status status = context.member(cluster).status();
+        List<NodeShape> eligible = context.fit().eligibleShapes(cluster);
+        if (!status.nodePools().isEmpty()
+                && !eligible.equals(
+                        status.nodeShapes().stream()
+                                .filter(shape -> status.poolOf(shape).taints().isEmpty())
+                                .toList())) {
+            // The search knows only a cluster's total, so it cannot free particular nodes.
+            return Math.min(context.fit().maxPods(cluster), context.request().workload().replicas());
+        }
+        long fits =
+                eligible.stream()
+                        .mapToLong(shape ->
+                                (long) shape.count()
+                                        * shape.allocatable()
+                                                .fitCount(context.request().workload().request()))
+                        .sum();
+        return (int) Math.min(fits, context.request().workload().replicas());
+    }
+
+    private static double[] costs(List<ClusterScorer> scorers, SchedulingContext context) {
+        int[] clusters = IntStream.range(0, context.clusterCount()).toArray();
+        double[] costs = new double[clusters.length];
+        for (ClusterScorer scorer : scorers) {
+            double weight = scorer.weight(context.request());
+            if (weight > 0 && !(scorer instanceof FreeCapacityScorer || scorer instanceof StabilityScorer)) {
+                double[] values = scorer.score(context, clusters);
+                for (int c = 0; c < costs.length; c++) {
+                    costs[c] += weight * (MAX_SCORE - values[c]);
+                }
+            }
+        }
+        return costs;
+    }
+
+    public PlacementRequest request() {
+        return request;
+    }
+
+    public int replicas() {
+        return request.workload().replicas();
+    }
+
+    /**
+ * Returns the replicas currently on a cluster.
+ */
+    public int current(int cluster) {
+        return current[cluster];
+    }
+
+    /**
+ * Returns the maximum replicas on a cluster if no other workload ran there.
+ */
+    public int maxReplicas(int cluster) {
+        return maxReplicas[cluster];
+    }
+
+    /**
+ * Returns the weighted score points that one replica loses on a cluster, excluding capacity and stability.
+ */
+    public double cost(int cluster) {
+        return costs[cluster];
+    }
+
+    /**
+ * Returns the cost of moving one replica, which equals the stability score that it loses.
+ */
+    public double moveCost() {
+        return moveCost;
+    }
+
+    double capacityWeight() {
+        return capacityWeight;
+    }
+
+    /**
+ * Returns the part of the objective that is independent of other workloads.
+ * @param shares replicas by cluster
+ */
+    ObjectiveValue value(int[] shares) {
+        int placed = 0;
+        double cost = 0;
+        for (int c = 0; c < shares.length; c++) {
+            placed += shares[c];
+            cost += shares[c] * costs[c];
+        }
+        int unplaced = Math.max(0, replicas() - placed);
+        return new ObjectiveValue(
+                allOrNothing && unplaced > 0 ? replicas() : unplaced, violationCounter.countViolations(shares), cost);
+    }
+
+    /**
+ * Returns the number of replicas that the shares take off their current cluster.
+ */
+    int movedReplicas(int[] shares) {
+        int moved = 0;
+        for (int c = 0; c < shares.length; c++) {
+            moved += Math.max(0, current[c] - shares[c]);
+        }
+        return moved;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.portolan.scheduler.score;
+
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.SpreadRule;
+import dev.portolan.scheduler.fleet.WorkloadFit;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+
+import java.util.Locale;
+
+/**
+ * Prefers clusters with free capacity. The score is the percentage of the scarcest resource that stays free after placing the replicas.
+ */
+public final class FreeCapacityScorer implements ClusterScorer {
+    private static final double DEFAULT_WEIGHT = 1;
+    private static final double MIN_SIZE_FACTOR = 0.5;
+    private static final double MAX_SIZE_FACTOR = 1.25;
+
+    @Override
+    public String name() {
+        return "capacity";
+    }
+
+    @Override
+    public double weight(PlacementRequest request) {
+        return request.workload().replicas() == 0
+                ? 0
+                : request.policy().spec().scoreWeights().capacity().orElse(DEFAULT_WEIGHT);
+    }
+
+    /**
+ * Scales the weight with the pod's relative size, because a large pod takes more capacity from other workloads.
+ */
+    @Override
+    public double weight(SchedulingContext context) {
+        double weight = weight(context.request());
+        return weight == 0
+                ? 0
+                : weight * Math.clamp((1 + context.fit().relativePodSize()) / 2, MIN_SIZE_FACTOR, MAX_SIZE_FACTOR);
+    }
+
+    @Override
+    public double[] score(SchedulingContext context, int[] clusters) {
+        double[] values = new double[clusters.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = context.fit().freePercentAfter(clusters[i], expectedPods(context, clusters[i]));
+        }
+        return values;
+    }
+
+    @Override
+    public String explain(SchedulingContext context, int cluster) {
+        int pods = expectedPods(context, cluster);
+        WorkloadFit.ScarcestResource scarcest = context.fit().scarcestAfter(cluster, pods);
+        return String.format(
+                Locale.ROOT,
+                "%.0f%% of %s free after %d pods",
+                scarcest.percent(),
+                scarcest.resource(),
+                pods);
+    }
+
+    private static int expectedPods(SchedulingContext context, int cluster) {
+        return Math.min(context.fit().maxPods(cluster), maxShare(context.request()));
+    }
+
+    /**
+ * Returns the most replicas that one cluster is expected to get: an equal share in an even division, otherwise all.
+ */
+    private static int maxShare(PlacementRequest request) {
+        PlacementPolicy.Spec policy = request.policy().spec();
+        ReplicaRule rule = policy.replicas();
+        int replicas = request.workload().replicas();
+        if (rule.mode() != ReplicaRule.Mode.Divide
+                || rule.division() != ReplicaRule.Division.Even) {
+            return replicas;
+        }
+        long clusters = Math.max(1, policy.spread().isEmpty() ? rule.maxClusters() : 1);
+        for (SpreadRule level : policy.spread()) {
+            clusters = Math.min(replicas, clusters * Math.max(1, level.maxGroups()));
+        }
+        return (int) Math.ceilDiv(replicas, clusters);
+    }
+}

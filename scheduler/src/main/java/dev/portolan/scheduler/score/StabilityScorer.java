@@ -1,0 +1,39 @@
+package dev.portolan.scheduler.score;
+
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.scheduler.fleet.SchedulingContext;
+
+/**
+ * Prefers the clusters that already have the workload, so that it moves only for a clear gain in other scores. With the default weights, a move must gain more than 25 latency points.
+ */
+public final class StabilityScorer implements ClusterScorer {
+    private static final double DEFAULT_WEIGHT = 0.5;
+
+    @Override
+    public String name() {
+        return "stability";
+    }
+
+    @Override
+    public double weight(PlacementRequest request) {
+        return request.current().isEmpty()
+                ? 0
+                : request.policy().spec().scoreWeights().stability().orElse(DEFAULT_WEIGHT);
+    }
+
+    @Override
+    public double[] score(SchedulingContext context, int[] clusters) {
+        double[] values = new double[clusters.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = context.isAssignedTo(clusters[i]) ? 100 : 0;
+        }
+        return values;
+    }
+
+    @Override
+    public String explain(SchedulingContext context, int cluster) {
+        return context.isAssignedTo(cluster)
+                ? "holds " + context.replicasOn(cluster) + " replicas"
+                : "holds no replicas";
+    }
+}

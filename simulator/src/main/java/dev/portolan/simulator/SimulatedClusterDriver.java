@@ -1,0 +1,144 @@
+package dev.portolan.simulator;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.WatchListener;
+import dev.portolan.simulator.cluster.ControllerLoop;
+import dev.portolan.simulator.cluster.JournalingPod;
+import dev.portolan.simulator.cluster.PauseLock;
+import dev.portolan.simulator.journal.PodJournals;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs the controllers of a simulated member cluster in real time. One virtual thread wakes on store changes, on requeue times, and on a periodic tick.
+ */
+final class SimulatedClusterDriver implements AutoCloseable {
+    static final long TICK_MILLIS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SimulatedClusterDriver.class);
+
+    private final ClusterName member;
+    private final ResourceStore store;
+    private final ControllerLoop controllers;
+    private final PodJournals journals;
+    private final PauseLock pauseLock;
+    private final InstantSource clock;
+    private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
+    private Revision syncedRevision = Revision.ZERO; // driver thread only
+    private Instant nextTick = Instant.EPOCH; // driver thread only
+    private Duration sleepTime = Duration.ZERO; // driver thread only
+    private volatile ResourceStore.@Nullable Subscription watch;
+    private volatile @Nullable Thread thread;
+
+    SimulatedClusterDriver(
+            ClusterName member,
+            ResourceStore store,
+            ControllerLoop controllers,
+            PodJournals journals,
+            PauseLock pauseLock,
+            InstantSource clock) {
+        this.member = member;
+        this.store = store;
+        this.controllers = controllers;
+        this.journals = journals;
+        this.pauseLock = pauseLock;
+        this.clock = clock;
+    }
+
+    void onTick(Runnable listener) {
+        tickListeners.add(listener);
+    }
+
+    void start() {
+        startWatch();
+        thread = Thread.ofVirtual().name("member " + member).start(this::run);
+    }
+
+    @Override
+    public void close() {
+        if (watch != null) {
+            watch.close();
+        }
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                pauseLock.runStep(this::step);
+                LockSupport.parkNanos(this, sleepTime.toNanos());
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("event=member_driver_ended member={}", member);
+        }
+    }
+
+    /**
+ * Runs the controllers, starts or stops journal writers, and calls the tick listeners if due.
+ */
+    private void step() {
+        Instant now = clock.instant();
+        Instant next = now.plusMillis(TICK_MILLIS);
+        try {
+            Optional<Instant> due = controllers.step(now);
+            if (due.isPresent() && due.get().isBefore(next)) {
+                next = due.get();
+            }
+            if (!syncedRevision.equals(store.revision())) {
+                syncedRevision = store.revision();
+                journals.syncPods(JournalingPod.listFrom(store));
+            }
+            if (!now.isBefore(nextTick)) {
+                nextTick = now.plusMillis(TICK_MILLIS);
+                tickListeners.forEach(Runnable::run);
+            }
+        } catch (RuntimeException e) {
+            // An invalid object must not stop the driver. The next change or tick retries.
+            LOG.error("event=member_step_failed member={}", member, e);
+        }
+        sleepTime = Duration.between(now, next);
+    }
+
+    private void startWatch() {
+        watch =
+                store.watch(
+                        List.of(),
+                        Namespace.NONE,
+                        store.revision(),
+                        new WatchListener() {
+                            @Override
+                            public void onEvents(List<WatchEvent> events) {
+                                wake();
+                            }
+
+                            @Override
+                            public void onClosed(StoreException reason) {
+                                // Missed events are harmless, because every step lists all objects.
+                                if (reason.reason() == StoreException.Reason.EXPIRED) {
+                                    startWatch();
+                                }
+                            }
+                        });
+    }
+
+    private void wake() {
+        LockSupport.unpark(thread);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.portolan.simulator.cluster;
+
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * An immutable snapshot of a simulated member's objects, the input of its controllers. Resource types may be listed at slightly different revisions. Updates are conditional on the revision read, so a stale snapshot overwrites nothing.
+ */
+final class ControllerSnapshot {
+    private final Revision revision;
+    private final Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects;
+    private final Map<String, List<StoredObject>> byOwner;
+
+    private ControllerSnapshot(
+            Revision revision, Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects) {
+        this.revision = revision;
+        this.objects = objects;
+        this.byOwner = OwnerLookup.indexByOwnerUid(objects.values());
+    }
+
+    /**
+ * Lists all objects in the store, at {@link #revision()} or slightly later.
+ */
+    static ControllerSnapshot of(ResourceStore store) {
+        Revision revision = store.revision();
+        Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects = new HashMap<>();
+        for (ResourceType type : store.types()) {
+            SortedMap<ResourceKey, StoredObject> ofType = new TreeMap<>();
+            store.list(type, Namespace.NONE, ReadConsistency.LOCAL)
+                    .items()
+                    .forEach(object -> ofType.put(object.key(), object));
+            objects.put(type, ofType);
+        }
+        return new ControllerSnapshot(revision, objects);
+    }
+
+    /**
+ * Returns the store revision at which listing began.
+ */
+    Revision revision() {
+        return revision;
+    }
+
+    Set<ResourceType> types() {
+        return objects.keySet();
+    }
+
+    /**
+ * Returns all objects of a type, sorted by key.
+ */
+    List<StoredObject> list(ResourceType type) {
+        return List.copyOf(objects.getOrDefault(type, new TreeMap<>()).values());
+    }
+
+    List<StoredObject> listInNamespace(ResourceType type, Namespace namespace) {
+        return list(type).stream()
+                .filter(object -> object.key().namespace().equals(namespace))
+                .toList();
+    }
+
+    Optional<StoredObject> get(ResourceType type, Namespace namespace, String name) {
+        return get(new ResourceKey(type, namespace, name));
+    }
+
+    Optional<StoredObject> get(ResourceKey key) {
+        return Optional.ofNullable(objects.getOrDefault(key.type(), new TreeMap<>()).get(key));
+    }
+
+    /**
+ * Returns the objects with an owner reference to {@code owner}, sorted by key within each type.
+ */
+    List<StoredObject> ownedBy(StoredObject owner) {
+        return byOwner.getOrDefault(owner.content().uid(), List.of());
+    }
+
+    /**
+ * Returns the objects of one type whose controller is {@code owner}.
+ */
+    List<StoredObject> controlledBy(StoredObject owner, ResourceType type) {
+        return ownedBy(owner).stream()
+                .filter(object -> object.key().type().equals(type))
+                .filter(object -> OwnerLookup.controls(owner, object))
+                .toList();
+    }
+
+    /**
+ * Returns the UIDs of all objects.
+ */
+    Set<String> uids() {
+        Set<String> uids = new HashSet<>();
+        objects.values()
+                .forEach(ofType ->
+                        ofType.values().forEach(object -> uids.add(object.content().uid())));
+        return uids;
+    }
+}

@@ -1,0 +1,172 @@
+package dev.portolan.simulator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Builds the objects and store writes of the simulated controllers, with the metadata that an API server would add. Names and UIDs are derived from the input, so the results are deterministic.
+ */
+final class ControllerWrites {
+    private static final String NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
+    private static final int SUFFIX_LENGTH = 5;
+
+    private ControllerWrites() {}
+
+    /**
+ * Returns a new object with only its type and metadata set.
+ */
+    static ObjectNode newObject(
+            String apiVersion, String kind, Namespace namespace, String name, Instant now) {
+        ObjectNode object = Json.mapper().createObjectNode();
+        object.put("apiVersion", apiVersion).put("kind", kind);
+        ObjectNode metadata = object.putObject("metadata").put("name", name);
+        if (!namespace.isNone()) {
+            metadata.put("namespace", namespace.name());
+        }
+        String seed = kind + "/" + namespace + "/" + name + "/" + now;
+        metadata.put(
+                "uid", UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString());
+        metadata.put("creationTimestamp", timestamp(now));
+        metadata.put("generation", 1);
+        return object;
+    }
+
+    /**
+ * Adds a controller owner reference to {@code owner}.
+ */
+    static void setController(ObjectNode draft, StoredObject owner) {
+        draft.withObject("/metadata")
+                .withArray("ownerReferences")
+                .addObject()
+                .put("apiVersion", owner.content().apiVersion())
+                .put("kind", owner.content().kind())
+                .put("name", owner.key().name())
+                .put("uid", owner.content().uid())
+                .put("controller", true)
+                .put("blockOwnerDeletion", true);
+    }
+
+    /**
+ * Returns a pending pod built from the template of {@code owner}, which controls it.
+ */
+    static ObjectNode podFromTemplate(StoredObject owner, String name, Instant now) {
+        ObjectNode pod = newObject("v1", "Pod", owner.key().namespace(), name, now);
+        JsonNode template = owner.content().at("spec", "template");
+        ObjectNode metadata = pod.withObject("/metadata");
+        for (String field : new String[] {"labels", "annotations"}) {
+            if (template.path("metadata").path(field).isObject()) {
+                metadata.set(field, template.path("metadata").path(field).deepCopy());
+            }
+        }
+        setController(pod, owner);
+        pod.set("spec", template.path("spec").deepCopy());
+        pod.putObject("status").put("phase", "Pending");
+        return pod;
+    }
+
+    static Write create(ResourceType type, ObjectNode draft) {
+        Document content = Document.wrap(draft);
+        return Write.create(new ResourceKey(type, content.namespace(), content.name()), content);
+    }
+
+    /**
+ * Returns an update that leaves {@code metadata.generation} unchanged, or empty if the edit is a no-op.
+ */
+    static Optional<Write> update(StoredObject object, Consumer<ObjectNode> edit) {
+        Document changed = object.content().edit(edit);
+        return changed.equals(object.content())
+                ? Optional.empty()
+                : Optional.of(Write.update(object.key(), changed, object.revision()));
+    }
+
+    /**
+ * Returns an update that increments {@code metadata.generation}, or empty if the edit is a no-op.
+ */
+    static Optional<Write> updateSpec(StoredObject object, Consumer<ObjectNode> edit) {
+        Document changed = object.content().edit(edit);
+        if (changed.equals(object.content())) {
+            return Optional.empty();
+        }
+        int generation = object.content().at("metadata", "generation").asInt();
+        return Optional.of(
+                Write.update(
+                        object.key(),
+                        changed.edit(root ->
+                                root.withObject("/metadata").put("generation", generation + 1)),
+                        object.revision()));
+    }
+
+    /**
+ * Returns the write that deletes an object. Pods and objects with finalizers only get a deletion timestamp; the result is empty if they already have one.
+ */
+    static Optional<Write> delete(StoredObject object, Instant now) {
+        boolean graceful =
+                !object.content().items("metadata", "finalizers").isEmpty()
+                        || object.key().type().equals(ResourceType.PODS);
+        if (!graceful) {
+            return Optional.of(Write.delete(object.key(), object.revision()));
+        }
+        return isTerminating(object)
+                ? Optional.empty()
+                : update(
+                        object,
+                        root ->
+                                root.withObject("/metadata")
+                                        .put("deletionTimestamp", timestamp(now))
+                                        .put("deletionGracePeriodSeconds", 30));
+    }
+
+    static boolean isTerminating(StoredObject object) {
+        return object.content().has("metadata", "deletionTimestamp");
+    }
+
+    /**
+ * Returns a five-character suffix in the style of {@code generateName}, derived from the seed.
+ */
+    static String nameSuffix(String seed) {
+        var hash = new StringBuilder();
+        long remaining = Integer.toUnsignedLong(crc32c(seed));
+        for (int i = 0; i < SUFFIX_LENGTH; i++) {
+            hash.append(NAME_ALPHABET.charAt((int) (remaining % NAME_ALPHABET.length())));
+            remaining /= NAME_ALPHABET.length();
+        }
+        return hash.toString();
+    }
+
+    /**
+ * Returns the hash of a pod template, for use in names and labels.
+ */
+    static String templateHash(JsonNode template) {
+        String text = template.toString();
+        return nameSuffix(text) + nameSuffix(text + text.length());
+    }
+
+    /**
+ * Formats a time as Kubernetes does, in whole seconds.
+ */
+    static String timestamp(Instant now) {
+        return now.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static int crc32c(String seed) {
+        var crc = new CRC32C();
+        crc.update(seed.getBytes(StandardCharsets.UTF_8));
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.portolan.simulator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * Reads and edits {@code metadata.finalizers} for the simulated controllers.
+ */
+final class ObjectFinalizers {
+    static final String FOREGROUND = "foregroundDeletion";
+    static final String ORPHAN = "orphan";
+
+    private ObjectFinalizers() {}
+
+    static boolean has(StoredObject object, String finalizer) {
+        return object.content().items("metadata", "finalizers").stream()
+                .anyMatch(existing -> existing.asText().equals(finalizer));
+    }
+
+    static void add(ObjectNode root, String finalizer) {
+        ArrayNode finalizers = root.withObject("/metadata").withArray("finalizers");
+        for (JsonNode existing : finalizers) {
+            if (existing.asText().equals(finalizer)) {
+                return;
+            }
+        }
+        finalizers.add(finalizer);
+    }
+
+    /**
+ * Returns the write that removes a finalizer. Removing the last one from a terminating object deletes the object.
+ */
+    static Optional<Write> remove(StoredObject object, String finalizer) {
+        boolean isLast =
+                object.content().items("metadata", "finalizers").stream()
+                        .allMatch(existing -> existing.asText().equals(finalizer));
+        if (isLast && ControllerWrites.isTerminating(object)) {
+            return Optional.of(Write.delete(object.key(), object.revision()));
+        }
+        return ControllerWrites.update(
+                object,
+                root -> {
+                    Iterator<JsonNode> finalizers =
+                            root.withObject("/metadata").withArray("finalizers").iterator();
+                    while (finalizers.hasNext()) {
+                        if (finalizers.next().asText().equals(finalizer)) {
+                            finalizers.remove();
+                        }
+                    }
+                });
+    }
+}

@@ -1,0 +1,177 @@
+package dev.portolan.simulator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Accessors for pod fields and status conditions, shared by the simulated controllers.
+ */
+final class PodFields {
+    private static final ResourceVector ONE_POD = ResourceVector.parse(Map.of("pods", "1"));
+
+    private PodFields() {}
+
+    static String phase(StoredObject pod) {
+        return pod.content().text("status", "phase");
+    }
+
+    static boolean isTerminal(StoredObject pod) {
+        return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
+    }
+
+    /**
+ * Returns true if the pod counts as a replica: it has not finished and is not terminating.
+ */
+    static boolean isActive(StoredObject pod) {
+        return !isTerminal(pod) && !ControllerWrites.isTerminating(pod);
+    }
+
+    static boolean isRunning(StoredObject pod) {
+        return phase(pod).equals("Running");
+    }
+
+    static boolean isReady(StoredObject pod) {
+        return isRunning(pod) && conditionStatus(pod.content(), "Ready").equals("True");
+    }
+
+    static boolean isReadyAndActive(StoredObject pod) {
+        return isReady(pod) && isActive(pod);
+    }
+
+    static String nodeName(StoredObject pod) {
+        return pod.content().text("spec", "nodeName");
+    }
+
+    static String podIp(StoredObject pod) {
+        return pod.content().text("status", "podIP");
+    }
+
+    /**
+ * Returns the status of a condition, or an empty string if the object lacks it.
+ */
+    static String conditionStatus(Document object, String type) {
+        for (JsonNode condition : object.items("status", "conditions")) {
+            if (condition.path("type").asText().equals(type)) {
+                return condition.path("status").asText();
+            }
+        }
+        return "";
+    }
+
+    /**
+ * Adds or updates a condition. {@code lastTransitionTime} changes only with the status, so repeating a call causes no write.
+ */
+    static void setCondition(
+            ObjectNode status,
+            String type,
+            boolean isTrue,
+            String reason,
+            String message,
+            Instant now) {
+        ArrayNode conditions = status.withArray("conditions");
+        ObjectNode target = null;
+        for (JsonNode condition : conditions) {
+            if (condition.path("type").asText().equals(type)) {
+                target = (ObjectNode) condition;
+            }
+        }
+        if (target == null) {
+            target = conditions.addObject().put("type", type);
+        }
+        String value = isTrue ? "True" : "False";
+        if (!target.path("status").asText().equals(value)) {
+            target.put("status", value).put("lastTransitionTime", ControllerWrites.timestamp(now));
+        }
+        putOrRemove(target, "reason", reason);
+        putOrRemove(target, "message", message);
+    }
+
+    /**
+ * Returns a pod's effective requests: the greater of the containers' sum and the largest init container, plus the overhead and one pod slot.
+ */
+    static ResourceVector requests(Document pod) {
+        ResourceVector sum = ResourceVector.ZERO;
+        for (JsonNode container : pod.items("spec", "containers")) {
+            sum = sum.plus(containerRequests(container));
+        }
+        for (JsonNode container : pod.items("spec", "initContainers")) {
+            sum = sum.max(containerRequests(container));
+        }
+        return sum.plus(parseResources(pod.at("spec", "overhead"))).plus(ONE_POD);
+    }
+
+    /**
+ * Returns the names of the claims that a pod mounts, by volume name.
+ */
+    static Map<String, String> claimsByVolume(StoredObject pod) {
+        Map<String, String> claims = new HashMap<>();
+        for (JsonNode volume : pod.content().items("spec", "volumes")) {
+            String claim = volume.path("persistentVolumeClaim").path("claimName").asText();
+            if (!claim.isEmpty()) {
+                claims.put(volume.path("name").asText(), claim);
+            }
+        }
+        return claims;
+    }
+
+    static List<StoredObject> in(ControllerSnapshot snapshot, Namespace namespace) {
+        return snapshot.listInNamespace(ResourceType.PODS, namespace);
+    }
+
+    /**
+ * Returns {@code status.startTime}, or empty until the kubelet has accepted the pod.
+ */
+    static Optional<Instant> startedAt(StoredObject pod) {
+        return pod.content().optionalText("status", "startTime").map(Instant::parse);
+    }
+
+    static List<String> containerNames(StoredObject pod) {
+        List<String> names = new ArrayList<>();
+        pod.content()
+                .items("spec", "containers")
+                .forEach(container -> names.add(container.path("name").asText()));
+        return names;
+    }
+
+    private static ResourceVector containerRequests(JsonNode container) {
+        Map<String, String> requests = new HashMap<>();
+        JsonNode resources = container.path("resources");
+        resources
+                .path("limits")
+                .properties()
+                .forEach(limit -> requests.put(limit.getKey(), limit.getValue().asText()));
+        resources
+                .path("requests")
+                .properties()
+                .forEach(request -> requests.put(request.getKey(), request.getValue().asText()));
+        return ResourceVector.parse(requests);
+    }
+
+    private static ResourceVector parseResources(JsonNode list) {
+        Map<String, String> amounts = new HashMap<>();
+        list.properties().forEach(entry -> amounts.put(entry.getKey(), entry.getValue().asText()));
+        return ResourceVector.parse(amounts);
+    }
+
+    private static void putOrRemove(ObjectNode condition, String field, String value) {
+        if (value.isEmpty()) {
+            condition.remove(field);
+        } else {
+            condition.put(field, value);
+        }
+    }
+}

@@ -1,0 +1,281 @@
+package dev.portolan.simulator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound and its start delay has elapsed; it then gets an IP and becomes ready. A terminating pod is removed after the stop delay. A pod whose restart policy is not {@code Always} succeeds after its run time.
+ */
+final class SimulatedKubelet implements SimulatedController {
+    /** Overrides the start delay, in milliseconds. */
+    static final String START_DELAY_ANNOTATION = "simulator.portolan.dev/start-delay-ms";
+
+    /**
+ * Overrides the run time of a pod that runs to completion, in milliseconds.
+ */
+    static final String RUN_TIME_ANNOTATION = "simulator.portolan.dev/run-ms";
+
+    /**
+ * If set to {@code "false"}, the pod runs but never becomes ready.
+ */
+    static final String READY_ANNOTATION = "simulator.portolan.dev/ready";
+
+    private static final int FIRST_HOST = 2;
+    private static final int HOSTS_PER_NODE = 253;
+
+    private final PodTimings timings;
+
+    SimulatedKubelet(PodTimings timings) {
+        this.timings = timings;
+    }
+
+    @Override
+    public ControllerResult reconcileAll(ControllerSnapshot snapshot, Instant now) {
+        var result = new ControllerResult.Builder();
+        Map<String, StoredObject> nodes =
+                snapshot.list(ResourceType.NODES).stream()
+                        .collect(Collectors.toMap(node -> node.key().name(), Function.identity()));
+        List<StoredObject> pods = snapshot.list(ResourceType.PODS);
+        Set<String> usedIps =
+                pods.stream()
+                        .filter(pod -> !PodFields.isTerminal(pod))
+                        .map(PodFields::podIp)
+                        .collect(Collectors.toCollection(HashSet::new));
+        for (StoredObject pod : pods) {
+            StoredObject node = nodes.get(PodFields.nodeName(pod));
+            if (ControllerWrites.isTerminating(pod)) {
+                stop(pod, now, result);
+            } else if (PodFields.isRunning(pod)) {
+                completeIfDue(pod, now, result);
+            } else if (node != null && !PodFields.isTerminal(pod)) {
+                start(pod, node, snapshot, usedIps, now, result);
+            }
+        }
+        return result.build();
+    }
+
+    /**
+ * Returns the writes that restart every running pod after a power loss.
+ */
+    static List<Write> afterPowerLoss(ControllerSnapshot snapshot, Instant now) {
+        return snapshot.list(ResourceType.PODS).stream()
+                .filter(PodFields::isRunning)
+                .flatMap(pod ->
+                        ControllerWrites.update(
+                                pod,
+                                root -> {
+                                    ObjectNode status = root.withObject("/status");
+                                    status.put("phase", "Pending");
+                                    status.remove("startTime");
+                                    setReady(status, false, "ContainersNotReady", now);
+                                    status.withArray("containerStatuses")
+                                            .forEach(SimulatedKubelet::countRestart);
+                                })
+                                .stream())
+                .toList();
+    }
+
+    private void stop(StoredObject pod, Instant now, ControllerResult.Builder result) {
+        Instant due =
+                Instant.parse(pod.content().text("metadata", "deletionTimestamp"))
+                        .plus(timings.stopDelay());
+        boolean stopped = !PodFields.isRunning(pod) || !now.isBefore(due);
+        if (!stopped) {
+            result.requeueAt(due);
+        } else if (pod.content().items("metadata", "finalizers").isEmpty()) {
+            result.write(Write.delete(pod.key(), pod.revision()));
+        }
+    }
+
+    private void start(
+            StoredObject pod,
+            StoredObject node,
+            ControllerSnapshot snapshot,
+            Set<String> usedIps,
+            Instant now,
+            ControllerResult.Builder result) {
+        Optional<Instant> started = PodFields.startedAt(pod);
+        if (started.isEmpty()) {
+            result.write(ControllerWrites.update(pod, root -> markCreating(root, pod, node, now)));
+            return;
+        }
+        if (!claimsAreBound(pod, snapshot)) {
+            return;
+        }
+        Instant due = started.get().plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()));
+        if (now.isBefore(due)) {
+            result.requeueAt(due);
+            return;
+        }
+        String address = allocatePodIp(pod, node, usedIps);
+        usedIps.add(address);
+        result.write(ControllerWrites.update(pod, root -> markRunning(root, pod, address, now)));
+    }
+
+    private static boolean claimsAreBound(StoredObject pod, ControllerSnapshot snapshot) {
+        Namespace namespace = pod.key().namespace();
+        return PodFields.claimsByVolume(pod).values().stream()
+                .allMatch(claim ->
+                        snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim)
+                                .map(found -> found.content().text("status", "phase"))
+                                .orElse("")
+                                .equals("Bound"));
+    }
+
+    private void completeIfDue(StoredObject pod, Instant now, ControllerResult.Builder result) {
+        String restartPolicy = pod.content().text("spec", "restartPolicy");
+        if (restartPolicy.isEmpty() || restartPolicy.equals("Always")) {
+            return;
+        }
+        Instant due =
+                PodFields.startedAt(pod)
+                        .orElse(now)
+                        .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()))
+                        .plus(annotatedDuration(pod, RUN_TIME_ANNOTATION, timings.runTime()));
+        if (now.isBefore(due)) {
+            result.requeueAt(due);
+        } else {
+            result.write(ControllerWrites.update(pod, root -> markSucceeded(root, now)));
+        }
+    }
+
+    private static void markCreating(
+            ObjectNode root, StoredObject pod, StoredObject node, Instant now) {
+        ObjectNode status = root.withObject("/status");
+        status.put("phase", "Pending");
+        status.put("hostIP", nodeAddress(node));
+        status.put("startTime", now.truncatedTo(ChronoUnit.MILLIS).toString());
+        PodFields.setCondition(status, "PodScheduled", true, "", "", now);
+        PodFields.setCondition(status, "Initialized", true, "", "", now);
+        setReady(status, false, "ContainersNotReady", now);
+        Map<String, Integer> restarts = restartCounts(pod);
+        ArrayNode containers = status.putArray("containerStatuses");
+        for (ObjectNode container : containerStatuses(pod)) {
+            containers.add(container);
+            container
+                    .put("ready", false)
+                    .put("started", false)
+                    .put("restartCount", restarts.getOrDefault(container.path("name").asText(), 0))
+                    .putObject("state")
+                    .putObject("waiting")
+                    .put("reason", "ContainerCreating");
+        }
+    }
+
+    private static void markRunning(ObjectNode root, StoredObject pod, String address, Instant now) {
+        boolean ready = !"false".equals(pod.content().annotations().get(READY_ANNOTATION));
+        ObjectNode status = root.withObject("/status");
+        status.put("phase", "Running").put("podIP", address);
+        status.putArray("podIPs").addObject().put("ip", address);
+        setReady(status, ready, "ContainersNotReady", now);
+        status.withArray("containerStatuses")
+                .forEach(container ->
+                        ((ObjectNode) container)
+                                .put("ready", ready)
+                                .put("started", true)
+                                .putObject("state")
+                                .putObject("running")
+                                .put("startedAt", ControllerWrites.timestamp(now)));
+    }
+
+    private static void markSucceeded(ObjectNode root, Instant now) {
+        ObjectNode status = root.withObject("/status");
+        status.put("phase", "Succeeded");
+        setReady(status, false, "PodCompleted", now);
+        status.withArray("containerStatuses")
+                .forEach(container ->
+                        ((ObjectNode) container)
+                                .put("ready", false)
+                                .put("started", false)
+                                .putObject("state")
+                                .putObject("terminated")
+                                .put("exitCode", 0)
+                                .put("reason", "Completed")
+                                .put("finishedAt", ControllerWrites.timestamp(now)));
+    }
+
+    private static void setReady(ObjectNode status, boolean ready, String reason, Instant now) {
+        for (String type : new String[] {"ContainersReady", "Ready"}) {
+            PodFields.setCondition(status, type, ready, ready ? "" : reason, "", now);
+        }
+    }
+
+    private static List<ObjectNode> containerStatuses(StoredObject pod) {
+        return pod.content().items("spec", "containers").stream()
+                .map(container -> {
+                    ObjectNode status = Json.mapper().createObjectNode();
+                    String image = container.path("image").asText();
+                    return status.put("name", container.path("name").asText())
+                            .put("image", image)
+                            .put("imageID", "simulated://" + image);
+                })
+                .toList();
+    }
+
+    private static Map<String, Integer> restartCounts(StoredObject pod) {
+        return pod.content().items("status", "containerStatuses").stream()
+                .collect(
+                        Collectors.toMap(
+                                status -> status.path("name").asText(),
+                                status -> status.path("restartCount").asInt(),
+                                Math::max));
+    }
+
+    private static void countRestart(JsonNode status) {
+        ((ObjectNode) status)
+                .put("restartCount", status.path("restartCount").asInt() + 1)
+                .put("ready", false)
+                .put("started", false);
+    }
+
+    /**
+ * Returns a free IP in the node's pod CIDR. The search starts at a hash of the pod's UID, to make early reuse unlikely.
+ */
+    private static String allocatePodIp(StoredObject pod, StoredObject node, Set<String> usedIps) {
+        if (pod.content().at("spec", "hostNetwork").asBoolean()) {
+            return nodeAddress(node);
+        }
+        String podCidr = node.content().text("spec", "podCIDR");
+        String prefix = podCidr.substring(0, podCidr.lastIndexOf('.') + 1);
+        int start = Math.floorMod(pod.content().uid().hashCode(), HOSTS_PER_NODE);
+        for (int i = 0; i < HOSTS_PER_NODE; i++) {
+            String candidate = prefix + (FIRST_HOST + (start + i) % HOSTS_PER_NODE);
+            if (!usedIps.contains(candidate)) {
+                return candidate;
+            }
+        }
+        throw new IllegalStateException(
+                node.key() + " has no free address in " + podCidr + " for " + pod.key());
+    }
+
+    private static String nodeAddress(StoredObject node) {
+        return node.content().items("status", "addresses").stream()
+                .filter(address -> address.path("type").asText().equals("InternalIP"))
+                .map(address -> address.path("address").asText())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Duration annotatedDuration(StoredObject pod, String annotation, Duration defaultValue) {
+        String millis = pod.content().annotations().get(annotation);
+        return millis == null ? defaultValue : Duration.ofMillis(Long.parseLong(millis));
+    }
+}

@@ -1,0 +1,168 @@
+package dev.portolan.simulator.cluster;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+
+import dev.portolan.control.InMemoryStore;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec.NodeGroup;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
+import dev.portolan.simulator.network.CloudRegion;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A test fixture that runs the controllers of a simulated member on the calling thread, in virtual time.
+ */
+final class VirtualTimeMember {
+    static final Namespace SHOP = new Namespace("shop");
+    private static final Instant START = Instant.parse("2026-03-01T08:00:00Z");
+    private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
+    private static final Map<String, ResourceType> TYPES =
+            Map.ofEntries(
+                    Map.entry("Namespace", ResourceType.NAMESPACES),
+                    Map.entry("Deployment", ResourceType.DEPLOYMENTS),
+                    Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
+                    Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
+                    Map.entry("Job", ResourceType.JOBS),
+                    Map.entry("Pod", ResourceType.PODS),
+                    Map.entry("Service", ResourceType.SERVICES),
+                    Map.entry("PersistentVolumeClaim", ResourceType.VOLUME_CLAIMS),
+                    Map.entry("VolumeSnapshot", ResourceType.VOLUME_SNAPSHOTS),
+                    Map.entry("VolumeGroup", ResourceType.VOLUME_GROUPS));
+
+    final InMemoryStore store = new InMemoryStore();
+    final VolumePaths paths;
+    private final ControllerLoop loop;
+    private Instant now = START;
+
+    VirtualTimeMember(Path directory, NodeGroup... nodes) {
+        var spec =
+                new SimulatedMemberSpec(
+                        new ClusterName("test"),
+                        1,
+                        CloudRegion.parse("aws/eu-central-1"),
+                        List.of("eu-central-1a", "eu-central-1b"),
+                        List.of(nodes),
+                        List.of(
+                                new StorageClassSpec(
+                                        "gp3", "ebs.csi.aws.com", true, false, Bytes.ofGibi(100)),
+                                new StorageClassSpec(
+                                        "kept",
+                                        "ebs.csi.aws.com",
+                                        false,
+                                        true,
+                                        Bytes.ofGibi(100))));
+        paths = new VolumePaths(directory);
+        loop = new ControllerLoop(spec, store, paths, "127.20.1", PodTimings.DEFAULT);
+        BootstrapObjects.of(spec, "v1.32.5", now).forEach(store::write);
+        apply("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+    }
+
+    static VirtualTimeMember withTwoNodes(Path directory) {
+        return new VirtualTimeMember(directory, NodeGroup.of("m6i.xlarge", 2, 4, 16));
+    }
+
+    /**
+ * Creates an object or replaces its spec, then runs the controllers until they converge.
+ */
+    void apply(String yaml) {
+        try {
+            ObjectNode root = (ObjectNode) YAML.readTree(yaml);
+            ResourceType type = TYPES.get(root.path("kind").asText());
+            ObjectNode metadata = root.withObject("/metadata");
+            boolean namespaced = !type.equals(ResourceType.NAMESPACES);
+            if (namespaced && !metadata.has("namespace")) {
+                metadata.put("namespace", SHOP.name());
+            }
+            ResourceKey key =
+                    new ResourceKey(
+                            type, namespaced ? SHOP : Namespace.NONE, metadata.path("name").asText());
+            Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
+            if (existing.isEmpty()) {
+                metadata.put("uid", "uid-" + key.name() + "-" + store.revision());
+                metadata.put("creationTimestamp", now.toString()).put("generation", 1);
+                write(Write.create(key, Document.wrap(root)));
+            } else {
+                write(
+                        ControllerWrites.updateSpec(
+                                        existing.get(),
+                                        stored -> stored.set("spec", root.get("spec")))
+                                .orElseThrow());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        converge();
+    }
+
+    void edit(StoredObject object, Consumer<ObjectNode> change) {
+        write(ControllerWrites.update(object, change).orElseThrow());
+        converge();
+    }
+
+    void delete(StoredObject object) {
+        write(Write.delete(object.key(), object.revision()));
+        converge();
+    }
+
+    /**
+ * Advances virtual time, and runs the controllers at each requeue time on the way.
+ */
+    void advance(Duration duration) {
+        Instant end = now.plus(duration);
+        Optional<Instant> next = loop.step(now);
+        while (next.isPresent() && next.get().isBefore(end)) {
+            now = next.get();
+            next = loop.step(now);
+        }
+        now = end;
+        loop.step(now);
+    }
+
+    void losePower() {
+        loop.afterPowerLoss(now);
+        converge();
+    }
+
+    StoredObject get(ResourceType type, String name) {
+        Namespace namespace = type.equals(ResourceType.NAMESPACES) ? Namespace.NONE : SHOP;
+        return store.get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL).orElseThrow();
+    }
+
+    List<StoredObject> list(ResourceType type) {
+        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
+    }
+
+    List<String> names(ResourceType type) {
+        return list(type).stream().map(object -> object.key().name()).toList();
+    }
+
+    private void converge() {
+        loop.step(now);
+    }
+
+    private void write(Write write) {
+        if (!(store.write(write) instanceof WriteOutcome.Written)) {
+            throw new IllegalStateException("write failed: " + write);
+        }
+    }
+}
