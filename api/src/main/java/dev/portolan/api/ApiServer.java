@@ -1,5 +1,7 @@
 package dev.portolan.api;
 
+import dev.portolan.api.listener.HttpsListener;
+
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;

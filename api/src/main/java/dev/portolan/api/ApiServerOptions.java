@@ -1,5 +1,7 @@
 package dev.portolan.api;
 
+import dev.portolan.api.listener.ServingEndpoint;
+
 import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.kube.protocol.NonResourceRoute;
 import dev.portolan.api.security.BearerTokens;

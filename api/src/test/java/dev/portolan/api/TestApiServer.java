@@ -1,5 +1,7 @@
 package dev.portolan.api;
 
+import dev.portolan.api.listener.ServingEndpoint;
+
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * The source of the hardware, OS, JDK and Git commit in a report. Details that cannot be read are {@code unknown}, or 0 for memory.
  */
-final class MachineInspector {
+public final class MachineInspector {
     private static final String UNKNOWN = "unknown";
 
     private MachineInspector() {}
 
-    static BenchmarkReport.Machine describe() {
+    public static BenchmarkReport.Machine describe() {
         return new BenchmarkReport.Machine(
                 Runtime.getRuntime().availableProcessors(),
                 readKibibytes("/proc/meminfo", "MemTotal") / 1024,

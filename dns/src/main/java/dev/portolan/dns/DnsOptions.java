@@ -1,7 +1,7 @@
 package dev.portolan.dns;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.SlowStart;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.server.UdpSettings;
 import dev.portolan.model.cluster.ClusterName;
 

@@ -1,8 +1,8 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.ApiStartupException;
-import dev.portolan.api.ServingEndpoint;
-import dev.portolan.api.HttpsListener;
+import dev.portolan.api.listener.ApiStartupException;
+import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;

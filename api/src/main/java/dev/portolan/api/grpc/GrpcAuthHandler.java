@@ -1,7 +1,7 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.EndpointSecurity;
-import dev.portolan.api.HttpsListener;
+import dev.portolan.api.listener.EndpointSecurity;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.audit.AuditLog;

@@ -1,5 +1,7 @@
 package dev.portolan.api.schema;
 
+import dev.portolan.api.schema.column.PrinterColumn;
+
 import dev.portolan.api.schema.ServedKind.Names;
 import dev.portolan.api.schema.ServedKind.Origin;
 import dev.portolan.api.schema.ServedKind.ScalePaths;

@@ -1,5 +1,7 @@
 package dev.portolan.api.schema;
 
+import dev.portolan.api.schema.column.PrinterColumn;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 

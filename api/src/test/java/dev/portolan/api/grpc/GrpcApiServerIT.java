@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.flow.RequestPermit;

@@ -1,6 +1,6 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;

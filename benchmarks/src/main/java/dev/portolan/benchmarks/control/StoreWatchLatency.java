@@ -7,7 +7,7 @@ import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.LocalControlCluster;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.daemon.RenewingNodeCredentials;
+import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

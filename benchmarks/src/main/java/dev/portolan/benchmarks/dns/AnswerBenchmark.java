@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
 import dev.portolan.control.InMemoryStore;
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ServerBlock;

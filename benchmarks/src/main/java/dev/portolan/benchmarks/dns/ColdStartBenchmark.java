@@ -5,7 +5,7 @@ import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.InMemoryStore;
-import dev.portolan.discovery.CatalogBuilder;
+import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 

@@ -4,7 +4,7 @@ import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.MembersRuntime;
+import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;

@@ -1,6 +1,6 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.control.placement.BatchOptimizer;
+import dev.portolan.scheduler.loop.batch.BatchOptimizer;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ReservedCapacity;

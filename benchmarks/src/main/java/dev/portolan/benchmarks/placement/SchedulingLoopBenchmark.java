@@ -1,6 +1,6 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.grpc.GrpcApiServer;
@@ -18,11 +18,11 @@ import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.LocalControlCluster;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.control.placement.SchedulingLoopDriver;
-import dev.portolan.control.placement.RebalancePlanner;
-import dev.portolan.control.placement.DecisionReplayer;
-import dev.portolan.control.placement.SimulatedWhatIf;
-import dev.portolan.daemon.RenewingNodeCredentials;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
+import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.model.cluster.MemberCluster;

@@ -1,9 +1,9 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.control.placement.SchedulingEffect;
-import dev.portolan.control.placement.SchedulingInput;
-import dev.portolan.control.placement.SchedulingLoop;
-import dev.portolan.control.placement.SchedulingStep;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;

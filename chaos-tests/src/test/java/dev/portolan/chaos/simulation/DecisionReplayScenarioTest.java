@@ -5,10 +5,10 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.placement.SchedulingEffect;
-import dev.portolan.control.placement.SchedulingInput;
-import dev.portolan.control.placement.SchedulingLoop;
-import dev.portolan.control.placement.DecisionReplayer;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;

@@ -5,8 +5,8 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.placement.RebalancePlanner;
-import dev.portolan.control.placement.DecisionReplayer;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;

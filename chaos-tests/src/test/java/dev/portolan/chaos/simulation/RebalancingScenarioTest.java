@@ -5,7 +5,7 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.placement.RebalancePlanner;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.ReplicaMove;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.client;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 
 import java.net.InetAddress;
 import java.net.URI;

@@ -6,7 +6,7 @@ import dev.portolan.control.OfflineBackup;
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupFile;
 import dev.portolan.control.backup.BackupMetadata;
-import dev.portolan.daemon.ControlNodeLayout;
+import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;

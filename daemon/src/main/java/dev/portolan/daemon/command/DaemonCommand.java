@@ -2,10 +2,10 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.AccessTokens;
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.PortolanNode;
-import dev.portolan.daemon.ReloadLoop;
+import dev.portolan.daemon.node.AccessTokens;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.daemon.node.ReloadLoop;
 import dev.portolan.daemon.client.ClientException;
 
 import io.vertx.core.Vertx;

@@ -1,11 +1,11 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.ComponentLifecycle;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
-import dev.portolan.discovery.SlowStart;
+import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.catalog.CatalogCacheFile;

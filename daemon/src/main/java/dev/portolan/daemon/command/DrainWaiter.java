@@ -1,5 +1,8 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.daemon.report.DecisionDetails;
+
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.model.placement.Placement;

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;

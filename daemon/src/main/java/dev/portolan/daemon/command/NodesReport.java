@@ -1,5 +1,7 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ControlNode;

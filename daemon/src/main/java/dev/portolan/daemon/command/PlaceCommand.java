@@ -1,5 +1,8 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.daemon.report.DecisionDetails;
+
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
 import dev.portolan.daemon.client.ClientException;

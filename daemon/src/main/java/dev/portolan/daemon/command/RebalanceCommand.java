@@ -1,5 +1,7 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+
 import dev.portolan.api.grpc.v1.ProposedMove;
 import dev.portolan.api.grpc.v1.RebalanceRequest;
 import dev.portolan.api.grpc.v1.RebalanceResponse;

@@ -6,8 +6,8 @@ import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupFile;
 import dev.portolan.control.encryption.SecretCipher;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.daemon.ControlNodeLayout;
-import dev.portolan.daemon.EncryptionKeyFile;
+import dev.portolan.daemon.node.ControlNodeLayout;
+import dev.portolan.daemon.node.EncryptionKeyFile;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 

@@ -1,10 +1,12 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.daemon.ControlNodeLayout;
+import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.resource.Json;
 

@@ -1,5 +1,8 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.daemon.report.DecisionDetails;
+
 import dev.portolan.api.grpc.v1.Scaling;
 import dev.portolan.api.grpc.v1.SupposedChange;
 import dev.portolan.api.grpc.v1.Supposition;

@@ -1,8 +1,8 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;

@@ -5,9 +5,9 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.EncryptionKeyFile;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.EncryptionKeyFile;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
 

@@ -1,8 +1,8 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.command.ExplainReport;
-import dev.portolan.daemon.command.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.simulator.SimulatedFleetSpec;

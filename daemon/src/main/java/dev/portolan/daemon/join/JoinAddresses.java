@@ -1,7 +1,7 @@
 package dev.portolan.daemon.join;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.model.cluster.Gateway;
 
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.portolan.daemon.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.Cidr;
-import dev.portolan.discovery.ClientNetworks;
+import dev.portolan.discovery.client.Cidr;
+import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 

@@ -7,7 +7,7 @@ import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.discovery.CatalogBuilder;
+import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.model.resource.Document;

@@ -1,7 +1,7 @@
 package dev.portolan.daemon.resolver;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.api.ServingEndpoint;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.grpc.GrpcApiServer;
 import dev.portolan.api.grpc.StoreBackedPlacementOperations;
 import dev.portolan.api.kube.verb.VerbDispatcher;

@@ -3,8 +3,8 @@ package dev.portolan.daemon.demo;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.model.cluster.ClusterName;

@@ -9,8 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;

@@ -6,9 +6,9 @@ import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.ComponentLifecycle;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.GrpcCaller;
 
 import io.vertx.core.Vertx;

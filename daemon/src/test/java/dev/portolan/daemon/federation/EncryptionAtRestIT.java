@@ -11,7 +11,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.control.encryption.EncryptionStatus;
 import dev.portolan.control.encryption.SecretKeyset;
-import dev.portolan.daemon.ComponentLifecycle;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.daemon.ComponentLifecycle;
-import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.join.MemberRegistry;

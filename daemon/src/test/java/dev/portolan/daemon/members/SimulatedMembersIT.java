@@ -7,7 +7,7 @@ import dev.portolan.control.InMemoryStore;
 import dev.portolan.daemon.demo.MemberAgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.MembersRuntime;
+import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;

@@ -2,10 +2,10 @@ package dev.portolan.daemon.resolver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceAnswer;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.service.ServiceAnswer;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.portolan.dns.catalog;
 
-import dev.portolan.discovery.CatalogCodec;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.catalog.CatalogCodec;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

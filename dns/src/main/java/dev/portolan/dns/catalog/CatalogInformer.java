@@ -1,8 +1,8 @@
 package dev.portolan.dns.catalog;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.SlowStart;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.catalog;
 
-import dev.portolan.discovery.CatalogBuilder;
+import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceList;

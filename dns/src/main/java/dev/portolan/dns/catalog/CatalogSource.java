@@ -1,6 +1,6 @@
 package dev.portolan.dns.catalog;
 
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.expression;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.plugin.InetAddressFormat;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.DnsTransport;

@@ -10,19 +10,19 @@ record ClusterIndexKey(IndexType indexType, Object value) {
  */
     enum IndexType {
         /**
- * Services by {@link dev.portolan.discovery.ServiceName}.
+ * Services by {@link dev.portolan.discovery.service.ServiceName}.
  */
         SERVICE,
         /**
- * ServiceImports by {@link dev.portolan.discovery.ServiceName}.
+ * ServiceImports by {@link dev.portolan.discovery.service.ServiceName}.
  */
         IMPORT,
         /**
- * Local EndpointSlices by {@link dev.portolan.discovery.ServiceName}.
+ * Local EndpointSlices by {@link dev.portolan.discovery.service.ServiceName}.
  */
         ENDPOINTS,
         /**
- * Imported EndpointSlices by {@link dev.portolan.discovery.ServiceName}.
+ * Imported EndpointSlices by {@link dev.portolan.discovery.service.ServiceName}.
  */
         IMPORTED_ENDPOINTS,
         /**

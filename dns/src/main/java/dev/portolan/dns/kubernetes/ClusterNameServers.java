@@ -1,6 +1,6 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 
 import java.util.List;
 import java.util.Optional;

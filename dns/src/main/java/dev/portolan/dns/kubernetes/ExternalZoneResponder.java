@@ -1,6 +1,6 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.wire.DomainName;

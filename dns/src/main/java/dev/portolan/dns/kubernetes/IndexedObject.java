@@ -1,7 +1,7 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.ClusterEndpoint;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.service.ServicePort;

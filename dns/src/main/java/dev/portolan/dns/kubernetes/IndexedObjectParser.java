@@ -2,7 +2,7 @@ package dev.portolan.dns.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;

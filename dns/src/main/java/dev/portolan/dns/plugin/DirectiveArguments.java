@@ -3,7 +3,7 @@ package dev.portolan.dns.plugin;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileProblem;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 

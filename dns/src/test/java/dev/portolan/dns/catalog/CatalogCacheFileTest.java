@@ -2,11 +2,11 @@ package dev.portolan.dns.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceAnswer;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.service.ServiceAnswer;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

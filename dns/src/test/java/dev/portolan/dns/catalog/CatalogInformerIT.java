@@ -3,10 +3,10 @@ package dev.portolan.dns.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
-import dev.portolan.discovery.SlowStart;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
+import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.model.resource.Document;

@@ -2,7 +2,7 @@ package dev.portolan.dns.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 
 import org.junit.jupiter.api.Test;

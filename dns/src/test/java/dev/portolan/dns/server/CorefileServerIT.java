@@ -2,7 +2,7 @@ package dev.portolan.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.plugin.PluginServices;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsTcpClient;

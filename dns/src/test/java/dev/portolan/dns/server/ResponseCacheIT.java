@@ -3,7 +3,7 @@ package dev.portolan.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTcpClient;
 import dev.portolan.dns.plugin.PluginServices;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ReverseZones;

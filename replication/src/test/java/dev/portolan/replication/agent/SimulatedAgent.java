@@ -7,7 +7,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
-import dev.portolan.replication.ApplicationView.ObservedLease;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.lease.VolumeLease;
 

@@ -25,7 +25,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.ReplicationController;
+import dev.portolan.replication.controller.ReplicationController;
 import dev.portolan.replication.agent.AgentClock;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;

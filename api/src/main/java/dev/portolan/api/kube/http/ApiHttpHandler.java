@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.http;
 
-import dev.portolan.api.HttpsListener;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;

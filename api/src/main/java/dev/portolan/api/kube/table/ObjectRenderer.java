@@ -9,7 +9,7 @@ import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.schema.PrinterColumn;
+import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;

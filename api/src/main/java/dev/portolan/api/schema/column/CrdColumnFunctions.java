@@ -3,7 +3,6 @@ package dev.portolan.api.schema.column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.api.schema.PrinterColumn;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;

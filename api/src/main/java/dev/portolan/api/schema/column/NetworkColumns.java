@@ -9,7 +9,6 @@ import static dev.portolan.api.schema.column.TableCells.wide;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.schema.PrinterColumn;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.api.schema.PrinterColumn;
 import dev.portolan.model.resource.Document;
 
 import java.time.DateTimeException;

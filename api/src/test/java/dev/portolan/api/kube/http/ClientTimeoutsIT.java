@@ -3,8 +3,8 @@ package dev.portolan.api.kube.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.api.ServingEndpoint;
-import dev.portolan.api.HttpsListener;
+import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.kube.protocol.ApiResponse;

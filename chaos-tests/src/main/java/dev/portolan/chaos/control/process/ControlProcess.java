@@ -5,7 +5,7 @@ import dev.portolan.control.ControlNode;
 import dev.portolan.control.ControlOptions;
 import dev.portolan.control.LogEngine;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.daemon.RenewingNodeCredentials;
+import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.globalname;
 
-import dev.portolan.discovery.Cidr;
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.GlobalNameBalancer;
-import dev.portolan.discovery.RoutingPreference;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.client.Cidr;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.client.ClientNetworks;
+import dev.portolan.discovery.routing.GlobalNameBalancer;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.globalname;
 
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.names.DnsEndpointParser;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;

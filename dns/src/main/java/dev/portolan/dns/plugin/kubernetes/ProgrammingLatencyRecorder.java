@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.kubernetes;
 
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.ClusterIndexUpdater;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.plugin.PluginServices;

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.loadbalance;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;

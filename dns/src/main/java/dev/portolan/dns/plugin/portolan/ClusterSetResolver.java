@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ClusterEndpoint;
-import dev.portolan.discovery.ExporterSelector;
-import dev.portolan.discovery.ImportedService;
-import dev.portolan.discovery.RoutingPreference;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.routing.ExporterSelector;
+import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;

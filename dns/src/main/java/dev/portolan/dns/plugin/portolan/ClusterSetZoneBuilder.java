@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ClusterEndpoint;
-import dev.portolan.discovery.ServiceExporter;
-import dev.portolan.discovery.ImportedService;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;

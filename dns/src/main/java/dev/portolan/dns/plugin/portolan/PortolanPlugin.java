@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.client.ClientNetworks;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.RoutingPreference;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.plugin.LocalAddresses;

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClusterEndpoint;
-import dev.portolan.discovery.ServiceExporter;
-import dev.portolan.discovery.ImportType;
-import dev.portolan.discovery.ServiceAnswer;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.service.ImportType;
+import dev.portolan.discovery.service.ServiceAnswer;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;

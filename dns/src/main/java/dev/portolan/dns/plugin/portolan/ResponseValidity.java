@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClientLocation;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.wire.Reply;
 
 import java.net.InetAddress;

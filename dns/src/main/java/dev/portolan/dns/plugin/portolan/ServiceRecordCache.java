@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +79,7 @@ final class ServiceRecordCache {
 
     /**
  * Returns the cached records, computing them on a miss.
- * @param turn the query's random draw, see {@link dev.portolan.discovery.RoutingPreference#slot}
+ * @param turn the query's random draw, see {@link dev.portolan.discovery.routing.RoutingPreference#slot}
  * @param catalog the current catalog; all catalogs used with one cache must satisfy {@link ServiceCatalog#isCacheCompatibleWith}
  * @param loader computes the records; an empty result means an unknown service and is not cached
  */

@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin.transfer;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.UpstreamAddresses;

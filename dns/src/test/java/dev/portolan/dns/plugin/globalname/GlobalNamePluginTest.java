@@ -2,9 +2,9 @@ package dev.portolan.dns.plugin.globalname;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
@@ -248,12 +248,12 @@ final class GlobalNamePluginTest {
         long fraCount =
                 java.util.stream.IntStream.range(0, 1_000)
                         .filter(i ->
-                                dev.portolan.discovery.GlobalNameBalancer.addresses(
+                                dev.portolan.discovery.routing.GlobalNameBalancer.addresses(
                                                 name.spec(),
                                                 catalog.candidates(
                                                         name,
                                                         ClientLocation.anywhere(),
-                                                        dev.portolan.discovery.RoutingPreference.ANY),
+                                                        dev.portolan.discovery.routing.RoutingPreference.ANY),
                                                 new byte[4],
                                                 GlobalName.GeoLocation.UNKNOWN,
                                                 random)

@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.portolan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.wire.DomainName;

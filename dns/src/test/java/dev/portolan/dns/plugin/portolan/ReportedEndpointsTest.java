@@ -2,9 +2,9 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.CatalogBuilder;
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;

@@ -2,10 +2,10 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.ClientLocation;
-import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.RoutingPreference;
-import dev.portolan.discovery.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.client.ClientNetworks;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;

@@ -2,13 +2,13 @@ package dev.portolan.dns.plugin.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.MemberAvailability;
-import dev.portolan.discovery.ClientNetworks;
-import dev.portolan.discovery.ServiceExporter;
-import dev.portolan.discovery.ImportType;
-import dev.portolan.discovery.ImportedService;
-import dev.portolan.discovery.ServiceCatalog;
-import dev.portolan.discovery.ServiceName;
+import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.client.ClientNetworks;
+import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.service.ImportType;
+import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.kubernetes.ClusterDnsFixture;
 import dev.portolan.dns.kubernetes.KubernetesSource;

@@ -2,7 +2,7 @@ package dev.portolan.dns.plugin.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.Cidr;
+import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.QueryMetadata;

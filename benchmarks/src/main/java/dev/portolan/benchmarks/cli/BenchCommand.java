@@ -1,0 +1,104 @@
+package dev.portolan.benchmarks.cli;
+
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.MachineInspector;
+import dev.portolan.benchmarks.BenchmarkReport;
+
+import dev.portolan.benchmarks.api.ApiSuite;
+import dev.portolan.benchmarks.control.ControlSuite;
+import dev.portolan.benchmarks.control.TakeoverSuite;
+import dev.portolan.benchmarks.dns.DnsSuite;
+import dev.portolan.benchmarks.members.IdleMembersSuite;
+import dev.portolan.benchmarks.members.LostMemberSuite;
+import dev.portolan.benchmarks.members.MembersSuite;
+import dev.portolan.benchmarks.members.RealMembersSuite;
+import dev.portolan.benchmarks.placement.PlacementSuite;
+import dev.portolan.benchmarks.volumes.VolumesSuite;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+/**
+ * The command {@code portolan bench AREA}. It runs one suite, prints and saves the report, and exits with 1 if a goal is missed.
+ */
+@Command(
+        name = "bench",
+        description = "Runs the benchmarks of one area. Exits with 1 if a result misses its goal.")
+public final class BenchCommand implements Callable<Integer> {
+    private static final List<BenchmarkSuite> SUITES =
+            List.of(
+                    new PlacementSuite(),
+                    new DnsSuite(),
+                    new ControlSuite(),
+                    new TakeoverSuite(),
+                    new ApiSuite(),
+                    new MembersSuite(),
+                    new LostMemberSuite(),
+                    new IdleMembersSuite(),
+                    new RealMembersSuite(),
+                    new VolumesSuite());
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "AREA", description = "The area to measure, such as placement or dns.")
+    private String area;
+
+    @Option(
+            names = "--quick",
+            description = "Run a shorter, less accurate measurement, and do not save the result.")
+    private boolean quick;
+
+    @Option(names = "--results", description = "The directory for result files.")
+    private Path resultsDirectory = Path.of("benchmarks", "results");
+
+    private BenchCommand() {}
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new BenchCommand()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        PrintWriter out = spec.commandLine().getOut();
+        BenchmarkSuite suite =
+                SUITES.stream()
+                        .filter(candidate -> candidate.name().equals(area))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new CommandLine.ParameterException(
+                                        spec.commandLine(),
+                                        "unknown area \"" + area + "\"; choose one of " + SUITES.stream().map(BenchmarkSuite::name).collect(Collectors.joining(", "))));
+        Instant startedAt = Instant.now();
+        BenchmarkReport report = new BenchmarkReport(area, startedAt, MachineInspector.describe(), quick, suite.run(quick));
+        out.print(report.toText());
+        if (!quick) {
+            out.println("saved to " + save(report));
+        }
+        out.flush();
+        return report.missesAnyGoal() ? 1 : 0;
+    }
+
+    private Path save(BenchmarkReport report) throws IOException {
+        Files.createDirectories(resultsDirectory);
+        Path file =
+                resultsDirectory.resolve(
+                        report.area()
+                                + "-"
+                                + report.startedAt().toString().replaceAll("[:.].*|-", "")
+                                + ".json");
+        return Files.writeString(file, report.toJson());
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * The {@code portolan bench} command, which lists all benchmark suites and runs one of them.
+ */
+@NullMarked
+package dev.portolan.benchmarks.cli;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,241 @@
+package dev.portolan.scheduler.loop;
+
+import dev.portolan.scheduler.loop.commit.CommitBuilder;
+import dev.portolan.scheduler.loop.queue.WorkQueue;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.cache.GangScheduling;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.batch.SchedulingOrder;
+
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.Workload;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Schedules a batch of workloads one by one, so that each decision sees the reservations of the earlier ones. A workload whose decision throws is skipped and reported, and does not affect the rest. Not thread-safe.
+ */
+final class BatchScheduler {
+    private final PlacementDecider decider;
+    private final GangScheduling gangs;
+    private final InFlightPlacements inFlight;
+    private final SchedulingView view;
+    private final CommitBuilder commitBuilder;
+    private final WorkQueue workQueue;
+    private final SkippedWorkloadReporter skipped;
+    private final GracePeriodTimers dependencyGrace = new GracePeriodTimers();
+
+    /**
+ * Grace periods of preemptors whose nominated capacity does not currently appear in the members' reports.
+ */
+    private final GracePeriodTimers nominationGrace = new GracePeriodTimers();
+
+    BatchScheduler(
+            PlacementDecider decider,
+            ClusterCache cache,
+            WorkloadCache workloads,
+            InFlightPlacements inFlight,
+            SchedulingView view,
+            WorkQueue workQueue,
+            SkippedWorkloadReporter skipped) {
+        this.skipped = skipped;
+        this.decider = decider;
+        this.gangs = new GangScheduling(cache, workloads);
+        this.inFlight = inFlight;
+        this.view = view;
+        this.commitBuilder = new CommitBuilder(decider, cache, workloads, inFlight, view, nominationGrace);
+        this.workQueue = workQueue;
+    }
+
+    void clear() {
+        dependencyGrace.clear();
+        nominationGrace.clear();
+    }
+
+    void forget(ResourceKey placement) {
+        dependencyGrace.remove(placement);
+        nominationGrace.remove(placement);
+        workQueue.forget(placement);
+    }
+
+    /**
+ * Returns the placements whose wait for dependencies or for nominated capacity has just expired.
+ */
+    List<ResourceKey> pollExpired(Instant now) {
+        return Stream.of(dependencyGrace, nominationGrace).flatMap(timers -> timers.pollExpired(now).stream()).toList();
+    }
+
+    /**
+ * Returns the new placements that wait for a called service or a required affinity target to be placed.
+ */
+    List<ResourceKey> awaitingDependencies() {
+        return dependencyGrace.keys();
+    }
+
+    Optional<Instant> nextDeadline() {
+        return Stream.of(dependencyGrace, nominationGrace)
+                .flatMap(timers -> timers.nextDeadline().stream())
+                .min(Instant::compareTo);
+    }
+
+    /**
+ * Returns the unplaced gang members that must join the batch, except for those in flight.
+ */
+    List<ResourceKey> missingGangMembers(Map<ResourceKey, SelectedWorkload> selected) {
+        return gangs.missingMembers(selected).stream().filter(key -> !inFlight.contains(key)).toList();
+    }
+
+    /** Stops a workload that has lost its policy; see {@link CommitBuilder#stop}. */
+    Optional<SchedulingEffect.Commit> stop(ResourceKey placement, Term term, Instant now) {
+        return commitBuilder.stop(placement, term, now);
+    }
+
+    /** See {@link CommitBuilder#evictFromDrained}. */
+    Optional<SchedulingEffect.Commit> evictFromDrained(ResourceKey placement, Term term, Instant now) {
+        return commitBuilder.evictFromDrained(placement, term, now);
+    }
+
+    /** Returns the plan for a workload as a dry run, without changing any state. */
+    Plan preview(Workload workload, PlacementPolicy policy, Instant now) {
+        return view.decide(decider, workload, policy, now);
+    }
+
+    /**
+ * Schedules a batch and returns a commit for each placement that changes. Those placements are then in flight. Higher priorities go first; within a priority, existing placements go before new ones.
+ */
+    List<SchedulingEffect.Commit> schedule(Map<ResourceKey, SelectedWorkload> selected, Term term, Instant now) {
+        TreeMap<Integer, Map<ResourceKey, SelectedWorkload>> byPriority =
+                new TreeMap<>(Comparator.reverseOrder());
+        selected.forEach((key, candidate) ->
+                byPriority
+                        .computeIfAbsent(
+                                gangs.effectivePriority(key, candidate, selected), priority -> new HashMap<>())
+                        .put(key, candidate));
+        List<SchedulingEffect.Commit> effects = new ArrayList<>();
+        byPriority.values().forEach(samePriority -> effects.addAll(scheduleOrSkip(samePriority, term, now)));
+        return effects;
+    }
+
+    /** If a batch fails, undoes it and decides each gang or workload alone to find the cause. */
+    private List<SchedulingEffect.Commit> scheduleOrSkip(
+            Map<ResourceKey, SelectedWorkload> batch, Term term, Instant now) {
+        Set<ResourceKey> inFlightBefore = new HashSet<>(inFlight.keys());
+        List<SchedulingEffect.Commit> effects = new ArrayList<>();
+        try {
+            scheduleSamePriority(batch, term, now, effects);
+            batch.keySet().forEach(skipped::forget);
+        } catch (RuntimeException e) {
+            effects.clear();
+            inFlight.keys().stream()
+                    .filter(key -> !inFlightBefore.contains(key))
+                    .toList()
+                    .forEach(inFlight::remove);
+            Collection<Map<ResourceKey, SelectedWorkload>> groups = groupByGang(batch);
+            if (groups.size() > 1) {
+                groups.forEach(gang -> effects.addAll(scheduleOrSkip(gang, term, now)));
+            } else {
+                batch.forEach((key, candidate) -> {
+                    forget(key);
+                    skipped.report(key, candidate.template(), e, now);
+                });
+            }
+        }
+        return effects;
+    }
+
+    private static Collection<Map<ResourceKey, SelectedWorkload>> groupByGang(Map<ResourceKey, SelectedWorkload> batch) {
+        Map<Object, Map<ResourceKey, SelectedWorkload>> groups = new LinkedHashMap<>();
+        new TreeMap<>(batch)
+                .forEach((key, candidate) ->
+                        groups.computeIfAbsent(
+                                        GangScheduling.keyOf(candidate.workload())
+                                                .map(Object.class::cast)
+                                                .orElse(key),
+                                        _ -> new TreeMap<>())
+                                .put(key, candidate));
+        return groups.values();
+    }
+
+    private void scheduleSamePriority(
+            Map<ResourceKey, SelectedWorkload> selected,
+            Term term,
+            Instant now,
+            List<SchedulingEffect.Commit> effects) {
+        List<ResourceKey> order = schedulingOrder(selected);
+        for (ResourceKey key : order) {
+            SelectedWorkload candidate = require(selected, key);
+            // A workload that was just preempted is in flight, and is rescheduled after that
+            // commit.
+            if (!gangs.needsInitialPlacement(key) && !inFlight.contains(key)) {
+                dependencyGrace.remove(key);
+                Plan plan = view.decide(decider, candidate.workload(), candidate.policy(), now);
+                workQueue.onDecision(key, plan);
+                effects.addAll(commitBuilder.build(key, candidate, plan, term, now));
+            }
+        }
+        new InitialPlacementBatch(decider, view, inFlight, gangs, selected, now)
+                .schedule(
+                        order.stream().filter(gangs::needsInitialPlacement).toList(),
+                        key -> !shouldWaitForDependencies(key, require(selected, key), now))
+                .forEach((key, plan) -> {
+                    workQueue.onDecision(key, plan);
+                    effects.addAll(commitBuilder.build(key, require(selected, key), plan, term, now));
+                });
+    }
+
+    private static SelectedWorkload require(Map<ResourceKey, SelectedWorkload> selected, ResourceKey key) {
+        return Objects.requireNonNull(selected.get(key), key::toString);
+    }
+
+    /**
+ * Orders a batch. Workloads with required affinity come last, so that their targets are already placed.
+ */
+    private static List<ResourceKey> schedulingOrder(Map<ResourceKey, SelectedWorkload> selected) {
+        Map<ResourceKey, Workload> batch = new HashMap<>();
+        selected.forEach((key, candidate) -> batch.put(key, candidate.workload()));
+        Predicate<ResourceKey> hasRequiredAffinity =
+                key ->
+                        Optional.ofNullable(selected.get(key))
+                                .map(candidate -> candidate.policy().spec().workloadAffinity().required())
+                                .filter(required -> !required.isEmpty())
+                                .isPresent();
+        return SchedulingOrder.of(batch).stream()
+                .sorted(Comparator.comparing(hasRequiredAffinity::test))
+                .toList();
+    }
+
+    /**
+ * Returns true if a new workload should wait briefly for the services that it calls and for its affinity targets, so that it starts near them.
+ */
+    private boolean shouldWaitForDependencies(ResourceKey key, SelectedWorkload candidate, Instant now) {
+        if (!view.areDependenciesPlaced(candidate.workload(), candidate.policy())) {
+            return dependencyGrace.shouldWait(key, now);
+        }
+        dependencyGrace.remove(key);
+        return false;
+    }
+}

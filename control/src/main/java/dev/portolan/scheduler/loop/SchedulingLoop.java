@@ -1,0 +1,303 @@
+package dev.portolan.scheduler.loop;
+
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.status.QuotaStatusReporter;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
+import dev.portolan.scheduler.loop.queue.WorkQueue;
+import dev.portolan.scheduler.loop.cache.PluginResponseCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
+import dev.portolan.scheduler.loop.queue.RetryQueue;
+import dev.portolan.scheduler.loop.queue.WatchEventClassifier;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The controller that maintains one Placement for every object that a policy selects. The loop is a deterministic state machine without I/O or a clock: each step takes inputs and the current time, and returns effects and a wake-up time. The same code therefore runs in production, in simulations and for what-if queries.
+ * 
+ * <p>A step applies its inputs to the {@link ClusterCache}, adds the affected and overdue placements to the {@link WorkQueue}, matches a batch of them to policies with the {@link WorkloadSelector}, and passes the batch to the {@link BatchScheduler}. On a follower node, a step updates the cache but produces no effects.
+ * 
+ * <p>Not thread-safe.
+ */
+public final class SchedulingLoop {
+    /**
+ * Limits the decisions in flight, and therefore the size of a batch. Further work stays queued until commits complete.
+ */
+    static final int MAX_IN_FLIGHT = 512;
+
+    private final ChangeTracker changes = new ChangeTracker();
+    private final ClusterCache cache = new ClusterCache(changes);
+    private final WorkloadCache workloads = new WorkloadCache(cache, changes);
+    private final InFlightPlacements inFlight = new InFlightPlacements(changes);
+    private final SchedulingView view =
+            new SchedulingView(cache, workloads, inFlight, changes);
+    private final WorkQueue workQueue = new WorkQueue(cache, workloads, inFlight, view);
+    private final SkippedWorkloadReporter skipped = new SkippedWorkloadReporter(cache);
+    private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
+    private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
+    private final ExpiringObjects expiring = new ExpiringObjects();
+    private final RetryQueue retries = new RetryQueue();
+    private final BatchScheduler scheduler;
+    private Optional<Term> term = Optional.empty();
+    private Instant lastStepAt = Instant.MIN;
+
+    public SchedulingLoop(PlacementDecider decider) {
+        this.scheduler =
+                new BatchScheduler(decider, cache, workloads, inFlight, view, workQueue, skipped);
+    }
+
+    /**
+ * Applies the inputs in order, schedules at most one batch, and returns the effects to execute.
+ */
+    public SchedulingStep step(List<SchedulingInput> inputs, Instant now) {
+        inputs.forEach(input -> handle(input, now));
+        if (term.isEmpty()) {
+            return new SchedulingStep(List.of(), Optional.empty());
+        }
+        RetryQueue.DueRetries dueRetries = retries.pollDue(now);
+        workQueue.addAll(dueRetries.placements());
+        if (dueRetries.anyReleasesCapacity()) {
+            workQueue.onCapacityFreed();
+        }
+        PolicyMatcher matcher = cache.matcher();
+        EvictionDeadlines deadlines = new EvictionDeadlines(cache, key -> unreachableToleration(key, matcher));
+        workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
+        workQueue.addAll(scheduler.pollExpired(now));
+        lastStepAt = now;
+        List<SchedulingEffect> effects = new ArrayList<>();
+        inputs.forEach(input -> eventAfterCommit(input).ifPresent(effects::add));
+        boolean hasMoreWork = scheduleBatch(term.get(), matcher, now, effects);
+        effects.addAll(skipped.drain());
+        effects.addAll(selector.dueEffects(now));
+        effects.addAll(quotaReporter.dueEffects(cache, now));
+        effects.addAll(expiring.dueEffects(cache, now));
+        Optional<Instant> wakeAt =
+                Stream.of(
+                                hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
+                                retries.nextDeadline(),
+                                scheduler.nextDeadline(),
+                                selector.nextDeadline(),
+                                quotaReporter.nextDeadline(),
+                                expiring.nextDeadline(),
+                                deadlines.nextDeadline(now))
+                        .flatMap(Optional::stream)
+                        .min(Instant::compareTo);
+        return new SchedulingStep(effects, wakeAt);
+    }
+
+    /**
+ * Schedules a manifest as a dry run, without changing any state.
+ */
+    public PlacementPreview.Result preview(Document manifest, Instant now) {
+        Optional<PlacementPolicy> policy = cache.matcher().match(manifest);
+        return policy.isEmpty()
+                ? new PlacementPreview.NotSelected(UnselectedObjectReporter.message(manifest))
+                : new PlacementPreview.Planned(
+                        scheduler.preview(cache.workloadReader().read(manifest), policy.get(), now));
+    }
+
+    /**
+ * Returns the store revision that the loop's cache reflects.
+ */
+    Revision revision() {
+        return cache.revision();
+    }
+
+    private void handle(SchedulingInput input, Instant now) {
+        switch (input) {
+            case SchedulingInput.Listed listed -> reload(listed);
+            case SchedulingInput.Changed changed -> changed.events().forEach(this::onEvent);
+            case SchedulingInput.LeadershipChanged leadership -> {
+                term = leadership.term();
+                selector.schedulePolicyReport(now);
+                quotaReporter.markDirty();
+                inFlight.clear();
+                workloads.pluginResponses().abandonCalls();
+                retries.clear();
+                workQueue.addEverything();
+            }
+            case SchedulingInput.TimerFired timer -> {}
+            case SchedulingInput.CommitCompleted completed -> handle(completed, now);
+            case SchedulingInput.PluginResponded responded -> {
+                workloads.pluginResponses().onResponse(responded, now);
+                workQueue.addAll(List.of(responded.placement()));
+            }
+            case SchedulingInput.WriteFailed failed -> retryWithBackoff(failed.placement(), now);
+        }
+    }
+
+    private void reload(SchedulingInput.Listed listed) {
+        cache.clear(listed.revision());
+        workloads.clear();
+        inFlight.clear();
+        scheduler.clear();
+        selector.clear();
+        expiring.clear();
+        for (StoredObject object : listed.objects()) {
+            cache.put(object);
+            workloads.trackTemplate(object);
+            expiring.track(object);
+        }
+        workQueue.reset();
+    }
+
+    private void onEvent(WatchEvent event) {
+        if (!cache.apply(event)) {
+            return;
+        }
+        ResourceKey key = event.object().key();
+        workloads.trackTemplate(event.object());
+        expiring.track(event.object());
+        quotaReporter.onObjectChanged(key.type());
+        WatchEventClassifier.Scope scope = workQueue.onEvent(event);
+        if (scope == WatchEventClassifier.Scope.EVERYTHING || scope == WatchEventClassifier.Scope.NAMESPACE) {
+            selector.onPolicyChanged();
+        }
+        if (event.type() == WatchEvent.Type.DELETED) {
+            forgetOnFollower(
+                    key.type().equals(ResourceType.PLACEMENTS)
+                            ? key
+                            : WorkloadCache.placementKeyOf(event.object()));
+        }
+        if (inFlight.matchesStored(key, cache.placement(key))) {
+            inFlight.remove(key);
+        }
+    }
+
+    private void handle(SchedulingInput.CommitCompleted completed, Instant now) {
+        ResourceKey key = completed.effect().commit().key();
+        switch (completed.outcome()) {
+            case PlanCommitter.Committed committed -> {
+                retries.forget(key);
+                // The watch event can arrive before the commit result, so the in-flight entry may
+                // already belong to the next decision.
+                if (inFlight.contains(key)
+                        && cache.get(key)
+                                .filter(object -> !committed.revision().isAfter(object.revision()))
+                                .isPresent()
+                        && inFlight.matchesStored(
+                                key,
+                                Optional.of(
+                                        Placement.read(completed.effect().commit().placement())))) {
+                    inFlight.remove(key);
+                }
+            }
+            case PlanCommitter.Refused refused -> retryWithBackoff(key, now);
+            case PlanCommitter.OverQuota overQuota -> retryWithBackoff(key, now);
+            case PlanCommitter.Stale stale -> retryWithBackoff(key, now);
+        }
+    }
+
+    /**
+     * A follower does not drain its work queue, which would otherwise keep every name ever used.
+     */
+    private void forgetOnFollower(ResourceKey placement) {
+        if (term.isEmpty() && workloads.get(placement).isEmpty()) {
+            workQueue.remove(placement);
+        }
+    }
+
+    private void retryWithBackoff(ResourceKey placement, Instant now) {
+        boolean releasesCapacity = inFlight.releasesReplicas(placement, cache.placement(placement));
+        inFlight.remove(placement);
+        retries.schedule(placement, releasesCapacity, now);
+    }
+
+    /**
+ * Returns the event to record if the input reports a successful commit.
+ */
+    private static Optional<SchedulingEffect> eventAfterCommit(SchedulingInput input) {
+        return input instanceof SchedulingInput.CommitCompleted completed
+                        && completed.outcome() instanceof PlanCommitter.Committed
+                ? Optional.of(completed.effect().event())
+                : Optional.empty();
+    }
+
+    /**
+ * Schedules the next batch and appends its effects. Returns true if another batch can start immediately.
+ */
+    private boolean scheduleBatch(
+            Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
+        int freeSlots = MAX_IN_FLIGHT - inFlight.size();
+        List<ResourceKey> keys = workQueue.poll(freeSlots);
+        WorkloadSelector.Batch batch = selector.select(keys, matcher, now);
+        List<ResourceKey> gangMembers = scheduler.missingGangMembers(batch.selected());
+        gangMembers.forEach(workQueue::remove);
+        batch.add(selector.select(gangMembers, matcher, now));
+        batch.dropped().forEach(scheduler::forget);
+        batch.stopped().forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
+        if (cache.adoptable().isIncomplete()) {
+            batch.selected().keySet().removeIf(key -> cache.placement(key).isEmpty());
+        }
+        Set<ResourceKey> awaitingPlugins = new HashSet<>(batch.selected().keySet());
+        effects.addAll(callPlugins(batch.selected(), now));
+        awaitingPlugins.removeAll(batch.selected().keySet());
+        List<SchedulingEffect.Commit> commits = scheduler.schedule(batch.selected(), leaderTerm, now);
+        effects.addAll(batch.effects());
+        effects.addAll(commits);
+        for (ResourceKey key : keys) {
+            if (skipped.contains(key) && !awaitingPlugins.contains(key)) {
+                if (workloads.readManifestIfUnknown(key)) {
+                    // A workload of higher priority may already wait for this capacity.
+                    workQueue.addAll(cache.unplaced());
+                    workQueue.addAll(inFlight.keys());
+                }
+                scheduler.evictFromDrained(key, leaderTerm, now).ifPresent(effects::add);
+            }
+        }
+        if (!commits.isEmpty()) {
+            workQueue.addAll(scheduler.awaitingDependencies());
+        }
+        boolean full = inFlight.size() >= MAX_IN_FLIGHT;
+        return !full && workQueue.hasReady();
+    }
+
+    /**
+ * Returns the plugin calls that a batch needs, and removes the workloads that await a response from it. The response queues them again.
+ */
+    private List<SchedulingEffect> callPlugins(Map<ResourceKey, WorkloadCache.SelectedWorkload> selected, Instant now) {
+        PluginResponseCache pluginResponses = workloads.pluginResponses();
+        List<SchedulingEffect> calls = new ArrayList<>();
+        selected.forEach((key, candidate) -> calls.addAll(pluginResponses.startCalls(key, candidate, cache, now)));
+        selected.entrySet().removeIf(entry -> pluginResponses.hasCallInFlight(entry.getKey(), entry.getValue()));
+        return calls;
+    }
+
+    /**
+ * Returns the time that a placement may stay on an unreachable member. Must be cheap: every step calls it for each such placement, outside the fair queue.
+ */
+    private Optional<Duration> unreachableToleration(ResourceKey key, PolicyMatcher matcher) {
+        return cache.placement(key)
+                .flatMap(matcher::policyOf)
+                .flatMap(policy -> policy.spec().unreachableToleration());
+    }
+}

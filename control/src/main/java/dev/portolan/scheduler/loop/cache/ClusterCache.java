@@ -1,0 +1,401 @@
+package dev.portolan.scheduler.loop.cache;
+
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.policy.PlacePermissionCache;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+
+import dev.portolan.model.access.RuleResolver;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.PlacementQuota;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.workload.Workload;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The scheduling loop's copy of the store, like an informer cache in Kubernetes. Member clusters, placements, policies and other scheduling inputs are also kept in parsed form. An object that fails to parse is left out of those indexes, and its error appears in {@link #parseErrors()}.
+ * 
+ * <p>Not thread-safe. Returned maps and sets are live and must not be modified.
+ */
+public final class ClusterCache {
+    private static final Duration DEFAULT_RPO = Duration.ofMinutes(5);
+
+    private final TreeMap<ResourceKey, StoredObject> objects = new TreeMap<>();
+    private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
+    private final Map<ResourceKey, Placement> placements = new TreeMap<>();
+    private final Set<ResourceKey> unplaced = new TreeSet<>();
+    private final Map<ResourceKey, Placement> withBlockedPods = new TreeMap<>();
+    private final Map<ResourceKey, PlacementPolicy> policies = new TreeMap<>();
+    private final TreeMap<ResourceKey, PlacementQuota> quotas = new TreeMap<>();
+    private final Map<ResourceKey, ProtectedApplication> applications = new TreeMap<>();
+    private final Map<ResourceKey, MemberService> services = new TreeMap<>();
+    private final Map<ResourceKey, String> parseErrors = new HashMap<>();
+    private final ModelInterner interner = new ModelInterner();
+    private final AdoptableWorkloads adoptable = new AdoptableWorkloads();
+    private final PlacePermissionCache permissions =
+            new PlacePermissionCache(
+                    new RuleResolver(
+                            this::list,
+                            key -> get(key).map(StoredObject::content),
+                            this::recordInvalidBinding));
+    private final Set<ResourceKey> skipped = new HashSet<>();
+
+    /**
+ * The errors of invalid policies, keyed by the name that Placements use in {@code spec.policy}.
+ */
+    private final Map<String, String> policyParseErrors = new HashMap<>();
+
+    private final ChangeTracker changes;
+    private @Nullable PolicyMatcher matcher;
+    private Revision revision = Revision.ZERO;
+
+    public ClusterCache(ChangeTracker changes) {
+        this.changes = changes;
+    }
+
+    public void clear(Revision listRevision) {
+        changes.invalidateAll();
+        objects.clear();
+        members.clear();
+        adoptable.clear();
+        placements.clear();
+        unplaced.clear();
+        withBlockedPods.clear();
+        policies.clear();
+        permissions.clear();
+        quotas.clear();
+        applications.clear();
+        services.clear();
+        parseErrors.clear();
+        skipped.clear();
+        policyParseErrors.clear();
+        matcher = null;
+        revision = listRevision;
+    }
+
+    /**
+ * Applies a watch event. Returns false if the cache is already at or beyond its revision.
+ */
+    public boolean apply(WatchEvent event) {
+        if (!event.revision().isAfter(revision)) {
+            return false;
+        }
+        revision = event.revision();
+        if (event.type() == WatchEvent.Type.DELETED) {
+            indexedRule(event.object().key()).ifPresent(rule -> changes.invalidateAll());
+            remove(event.object().key());
+        } else {
+            put(event.object());
+        }
+        return true;
+    }
+
+    public void put(StoredObject object) {
+        Optional<Record> before = indexedRule(object.key());
+        replace(object);
+        if (!before.equals(indexedRule(object.key()))) {
+            changes.invalidateAll();
+        }
+    }
+
+    /**
+ * Returns the object if it is a quota or a policy with workload affinity. A change of either forces the {@code SchedulingView} to rebuild its indexes.
+ */
+    private Optional<Record> indexedRule(ResourceKey key) {
+        return Optional.ofNullable(policies.get(key))
+                .filter(policy -> WorkloadAffinityIndex.terms(policy).findAny().isPresent())
+                .map(Record.class::cast)
+                .or(() -> Optional.ofNullable(quotas.get(key)));
+    }
+
+    private void replace(StoredObject object) {
+        ResourceKey key = object.key();
+        remove(key);
+        objects.put(key, object);
+        ResourceType type = key.type();
+        if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
+            parse(object, MemberCluster::read)
+                    .ifPresent(member -> {
+                        members.put(member.name(), member);
+                        adoptable.put(member, object.content());
+                    });
+        } else if (type.equals(ResourceType.PLACEMENTS)) {
+            parse(object, ClusterCache::readPlacement).ifPresent(placement -> indexPlacement(key, placement));
+        } else if (isPolicy(type)) {
+            permissions.putPolicy(object);
+
+            parse(object, PlacementPolicy::read)
+                    .ifPresentOrElse(
+                            policy -> policies.put(key, policy),
+                            () ->
+                                    policyParseErrors.put(
+                                            PlacementPolicy.display(key.namespace(), key.name()),
+                                            parseErrors.getOrDefault(key, "")));
+        } else if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
+            parse(object, PlacementQuota::read).ifPresent(quota -> quotas.put(key, quota));
+        } else if (type.equals(ResourceType.PROTECTED_APPLICATIONS)) {
+            parse(object, ProtectedApplication::read)
+                    .ifPresent(application -> applications.put(key, application));
+        } else if (type.equals(ResourceType.MEMBER_SERVICES)) {
+            parse(object, MemberService::read).ifPresent(service -> services.put(key, service));
+        }
+    }
+
+    /**
+ * Parses a placement, and throws if its total reservation overflows. The overflow would otherwise fail every decision.
+ */
+    private static Placement readPlacement(Document document) {
+        Placement placement = Placement.read(document);
+        var _ =
+                placement
+                        .spec()
+                        .request()
+                        .times(
+                                placement.spec().clusters().stream()
+                                        .mapToLong(ClusterReplicas::replicas)
+                                        .sum());
+        return placement;
+    }
+
+    private void indexPlacement(ResourceKey key, Placement full) {
+        if (full.status().conditions().stream()
+                .anyMatch(condition -> SkippedObjectReporter.REASON.equals(condition.reason()))) {
+            skipped.add(key);
+        }
+        Placement placement = interner.compact(full);
+        placements.put(key, placement);
+        if (placement.status().unplaced() > 0) {
+            unplaced.add(key);
+        }
+        if (placement.status().clusters().stream()
+                .anyMatch(report -> report.pending() > 0 || report.refusal().isPresent())) {
+            withBlockedPods.put(key, placement);
+        }
+    }
+
+    private void remove(ResourceKey key) {
+        changes.onObjectChanged(key);
+        objects.remove(key);
+        parseErrors.remove(key);
+        skipped.remove(key);
+        if (isPolicy(key.type())) {
+            policyParseErrors.remove(PlacementPolicy.display(key.namespace(), key.name()));
+            matcher = null;
+        }
+        placements.remove(key);
+        unplaced.remove(key);
+        withBlockedPods.remove(key);
+        policies.remove(key);
+        permissions.removePolicy(key);
+        quotas.remove(key);
+        applications.remove(key);
+        services.remove(key);
+        if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            adoptable.remove(key.name());
+            members.keySet().removeIf(name -> name.value().equals(key.name()));
+        }
+    }
+
+    private <T> Optional<T> parse(StoredObject object, Function<Document, T> reader) {
+        try {
+            return Optional.of(reader.apply(object.content()));
+        } catch (RuntimeException e) {
+            parseErrors.put(object.key(), String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    public static boolean isPolicy(ResourceType type) {
+        return type.equals(ResourceType.PLACEMENT_POLICIES)
+                || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
+    }
+
+    /**
+ * Returns the store revision that the cache reflects.
+ */
+    public Revision revision() {
+        return revision;
+    }
+
+    public Optional<StoredObject> get(ResourceKey key) {
+        return Optional.ofNullable(objects.get(key));
+    }
+
+    public Collection<StoredObject> all() {
+        return objects.values();
+    }
+
+    /**
+ * Returns the objects of a type in a namespace, sorted by name.
+ */
+    public List<Document> list(ResourceType type, Namespace namespace) {
+        List<Document> found = new ArrayList<>();
+        for (StoredObject object : objects.tailMap(new ResourceKey(type, namespace, "")).values()) {
+            if (!object.key().type().equals(type) || !object.key().namespace().equals(namespace)) {
+                break;
+            }
+            found.add(object.content());
+        }
+        return found;
+    }
+
+    public Map<ClusterName, MemberCluster> members() {
+        return members;
+    }
+
+    /**
+ * Returns all placements, in the reduced form of {@link ModelInterner#compact(Placement)}.
+ */
+    public Map<ResourceKey, Placement> placements() {
+        return placements;
+    }
+
+    /**
+ * Returns the keys of the placements that have unplaced replicas.
+ */
+    public Set<ResourceKey> unplaced() {
+        return unplaced;
+    }
+
+    /**
+ * Returns the placements whose pods a member keeps pending or refuses to create.
+ */
+    public Collection<Placement> withBlockedPods() {
+        return withBlockedPods.values();
+    }
+
+    public Optional<Placement> placement(ResourceKey key) {
+        return Optional.ofNullable(placements.get(key));
+    }
+
+    public Map<ResourceKey, PlacementPolicy> policies() {
+        return policies;
+    }
+
+    public PolicyMatcher matcher() {
+        if (matcher == null) {
+            matcher = new PolicyMatcher(policies.values());
+        }
+        return matcher;
+    }
+
+    /**
+ * Returns true if the stored Placement has a condition with the reason {@code SetAside}: the loop could not schedule it.
+ */
+    public boolean isSkipped(ResourceKey placement) {
+        return skipped.contains(placement);
+    }
+
+    /**
+ * Returns the parse error of a Placement or of its policy, if there is one.
+ */
+    public Optional<String> parseErrorOf(ResourceKey placement) {
+        if (parseErrors.containsKey(placement)) {
+            return Optional.of(placement + " is invalid: " + parseErrors.get(placement));
+        }
+        return placement(placement)
+                .map(found -> found.spec().policy())
+                .filter(policyParseErrors::containsKey)
+                .map(policy -> policy + " is invalid: " + policyParseErrors.get(policy));
+    }
+
+    public Map<ResourceKey, PlacementQuota> quotas() {
+        return quotas;
+    }
+
+    public List<PlacementQuota> quotasOf(Namespace namespace) {
+        return quotas.values().stream()
+                .filter(quota -> quota.namespace().equals(namespace))
+                .toList();
+    }
+
+    public Collection<MemberService> services() {
+        return services.values();
+    }
+
+    public Optional<ProtectedApplication> application(ResourceKey key) {
+        return Optional.ofNullable(applications.get(key));
+    }
+
+    public PlacePermissionCache permissions() {
+        return permissions;
+    }
+
+    private void recordInvalidBinding(Document binding, DocumentException problem) {
+        ResourceType type =
+                binding.namespace().isNone()
+                        ? ResourceType.CLUSTER_ROLE_BINDINGS
+                        : ResourceType.ROLE_BINDINGS;
+        parseErrors.put(
+                new ResourceKey(type, binding.namespace(), binding.name()),
+                String.valueOf(problem.getMessage()));
+    }
+
+    public AdoptableWorkloads adoptable() {
+        return adoptable;
+    }
+
+    /**
+     * Returns the placement that a decision on a workload starts from, adoptable copies included.
+     */
+    public Optional<Placement> startingPoint(Workload workload) {
+        ResourceKey key = Placement.key(workload.ref());
+        Optional<Placement> existing = placement(key);
+        return adoptable.startingPoint(workload, existing.flatMap(_ -> get(key))).or(() -> existing);
+    }
+
+    public ProtectedVolumeLocator protectedVolumes() {
+        return new ProtectedVolumeLocator(applications.values(), this::rpo);
+    }
+
+    private Duration rpo(String policy) {
+        return get(ResourceKey.of(ResourceType.REPLICATION_POLICIES, policy))
+                .flatMap(object -> parse(object, ReplicationPolicy::read))
+                .map(found -> found.spec().rpoDuration())
+                .orElse(DEFAULT_RPO);
+    }
+
+    /**
+ * Returns the error message of each object that failed to parse.
+ */
+    public Map<ResourceKey, String> parseErrors() {
+        return parseErrors;
+    }
+
+    public WorkloadReader workloadReader() {
+        return new WorkloadReader(
+                namespace -> list(ResourceType.SERVICES, namespace),
+                key -> get(key).map(StoredObject::content),
+                () -> list(ResourceType.PRIORITY_CLASSES, Namespace.NONE));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.portolan.scheduler.loop.cache;
+
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Reduces the memory of cached placements and workloads. Many workloads share few policies, clusters and namespaces, so equal values are replaced by one instance. Fields that only explain a decision are dropped. Not thread-safe.
+ */
+public final class ModelInterner {
+    /**
+ * The table is cleared at this size. Values that were already interned stay shared among their holders.
+ */
+    private static final int MAX_ENTRIES = 16_384;
+
+    /**
+     * One value for each hash code, so that labels with equal hash codes cannot form a chain. The
+     * references are weak, so that the values of deleted objects take no memory.
+     */
+    private final Map<Integer, WeakReference<Object>> valuesByHash = new HashMap<>();
+
+    /**
+ * Returns a copy without verdicts, history and conditions, which remain in the stored object. The reason is kept only if replicas are unplaced.
+ */
+    Placement compact(Placement placement) {
+        Placement.Spec spec = placement.spec();
+        Placement.Status status = placement.status();
+        return new Placement(
+                intern(placement.namespace()),
+                placement.name(),
+                new Placement.Spec(
+                        new Placement.Target(
+                                intern(spec.workload().apiVersion()),
+                                intern(spec.workload().kind()),
+                                intern(spec.workload().name())),
+                        intern(spec.policy()),
+                        spec.replicas(),
+                        intern(spec.request()),
+                        internAll(spec.clusters()),
+                        intern(spec.dependencies()),
+                        intern(spec.basedOn()),
+                        intern(spec.madeAt()),
+                        spec.turn()),
+                intern(
+                        new Placement.Status(
+                                List.of(),
+                                status.unplaced(),
+                                status.unplaced() == 0 ? "" : status.reason(),
+                                List.of(),
+                                Map.of(),
+                                status.clusters(),
+                                List.of(),
+                                internAll(status.nominated()),
+                                status.preempted(),
+                                List.of(),
+                                internAll(status.retainedVolumes()))));
+    }
+
+    Workload compact(Workload workload) {
+        WorkloadRef ref = workload.ref();
+        Namespace namespace = intern(ref.namespace());
+        return new Workload(
+                new WorkloadRef(intern(ref.apiVersion()), intern(ref.kind()), namespace, intern(ref.name())),
+                intern(
+                        workload.labels().entrySet().stream()
+                                .collect(
+                                        Collectors.toUnmodifiableMap(
+                                                label -> intern(label.getKey()),
+                                                label -> intern(label.getValue())))),
+                workload.replicas(),
+                intern(workload.request()),
+                intern(workload.nodeConstraints()),
+                intern(workload.apis()),
+                intern(workload.volumes()),
+                intern(workload.calls()),
+                intern(workload.serves()),
+                intern(workload.dependencies()),
+                intern(workload.priority()),
+                workload.gang().isEmpty() ? Optional.empty() : workload.gang());
+    }
+
+    private List<ClusterReplicas> internAll(List<ClusterReplicas> shares) {
+        return shares.stream().map(this::intern).toList();
+    }
+
+    /**
+ * Returns an equal instance from the table, or adds and returns the given one.
+ */
+    @SuppressWarnings("unchecked") public // Equal records, strings and lists have the same type.
+    <T> T intern(T value) {
+        if (valuesByHash.size() >= MAX_ENTRIES) {
+            valuesByHash.clear();
+        }
+        int hash = value.hashCode();
+        WeakReference<Object> reference = valuesByHash.get(hash);
+        Object canonical = reference == null ? null : reference.get();
+        if (canonical != null && canonical.equals(value)) {
+            return (T) canonical;
+        }
+        valuesByHash.put(hash, new WeakReference<>(value));
+        return value;
+    }
+}

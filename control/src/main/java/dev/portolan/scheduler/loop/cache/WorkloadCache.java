@@ -1,0 +1,265 @@
+package dev.portolan.scheduler.loop.cache;
+
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.workload.WorkloadLimits;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.SizeLimit;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadGang;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Maps each placement key to its template (the manifest that the user applied) and, once a policy selects it, to the parsed {@link Workload}. Not thread-safe.
+ */
+public final class WorkloadCache {
+    private final ClusterCache cache;
+    private final ChangeTracker changes;
+    private final TreeMap<ResourceKey, ResourceKey> templateKeys = new TreeMap<>();
+    private final Map<ResourceKey, Workload> parsed = new HashMap<>();
+    private final PluginResponseCache pluginResponses = new PluginResponseCache();
+    private final ModelInterner interner = new ModelInterner();
+
+    /**
+ * The number of parsed workloads at each priority. Lets preemption skip its search if no victim can exist.
+ */
+    private final TreeMap<Integer, Integer> countByPriority = new TreeMap<>();
+
+    private final Map<GangScheduling.GangKey, Integer> gangSizes = new HashMap<>();
+
+    /** A template, the workload parsed from it, and the policy that selects it. */
+    public record SelectedWorkload(StoredObject template, Workload workload, PlacementPolicy policy) {}
+
+    public WorkloadCache(ClusterCache cache, ChangeTracker changes) {
+        this.cache = cache;
+        this.changes = changes;
+    }
+
+    public static ResourceKey placementKeyOf(StoredObject template) {
+        return Placement.key(WorkloadReader.ref(template.content()));
+    }
+
+    public void clear() {
+        templateKeys.clear();
+        parsed.clear();
+        countByPriority.clear();
+        gangSizes.clear();
+        changes.invalidateAll();
+    }
+
+    /** Remembers a template, or forgets it if it was deleted. */
+    public void trackTemplate(StoredObject object) {
+        if (!PlaceableObjects.canBePlaced(object.key())) {
+            return;
+        }
+        if (cache.get(object.key()).isPresent()) {
+            templateKeys.put(placementKeyOf(object), object.key());
+        } else {
+            templateKeys.remove(placementKeyOf(object), object.key());
+        }
+    }
+
+    /**
+ * Returns the placement keys of all templates, whether or not a policy selects them.
+ */
+    public Set<ResourceKey> placementKeys() {
+        return templateKeys.keySet();
+    }
+
+    public List<ResourceKey> placementKeysIn(Namespace namespace) {
+        return templateKeys
+                .tailMap(new ResourceKey(ResourceType.PLACEMENTS, namespace, ""))
+                .keySet()
+                .stream()
+                .takeWhile(key -> key.namespace().equals(namespace))
+                .toList();
+    }
+
+    /** Returns the number of known workloads in this workload's gang; 0 without a gang. */
+    public int gangSize(Workload workload) {
+        return GangScheduling.keyOf(workload).map(gangSizes::get).orElse(0);
+    }
+
+    /** Returns the placements whose workloads depend on an object, or may start to. */
+    public List<ResourceKey> dependentsOf(StoredObject object) {
+        List<ResourceKey> dependents = new ArrayList<>();
+        parsed.forEach((placement, workload) -> {
+            if (placement.namespace().equals(object.key().namespace())
+                    && workload.request().pods() > 0
+                    && (workload.dependencies().contains(object.key())
+                            || template(placement)
+                                    .filter(template ->
+                                            WorkloadReader.mayUseImplicitly(
+                                                    template.content(), object))
+                                    .isPresent())) {
+                dependents.add(placement);
+            }
+        });
+        return dependents;
+    }
+
+    /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
+    public Optional<StoredObject> template(ResourceKey placement) {
+        return Optional.ofNullable(templateKeys.get(placement))
+                .flatMap(cache::get)
+                .filter(object -> !object.content().has("metadata", "deletionTimestamp"))
+                .filter(object -> !JobOutcome.isFinished(object));
+    }
+
+    /**
+ * Parses a template and caches the result.
+ * @throws DocumentException if the template is invalid or exceeds a limit
+ */
+    public Workload load(ResourceKey placement, StoredObject template) {
+        Workload workload = interner.compact(cache.workloadReader().read(template.content()));
+        if (workload.gang().isPresent()
+                && !get(placement).flatMap(GangScheduling::keyOf).equals(GangScheduling.keyOf(workload))) {
+            SizeLimit.require(
+                    WorkloadGang.NAME_ANNOTATION,
+                    gangSize(workload) + 1L,
+                    WorkloadLimits.MAX_GANG_SIZE,
+                    "workloads");
+        }
+        Workload previous = parsed.put(placement, workload);
+        if (!workload.equals(previous)) {
+            updateCounts(previous, -1);
+            updateCounts(workload, 1);
+            changes.invalidatePlacement(placement);
+        }
+        return workload;
+    }
+
+    /**
+ * Loads a placement's template, and evicts the cached workload if parsing fails.
+ */
+    public void tryLoad(ResourceKey placement) {
+        template(placement)
+                .ifPresent(template -> {
+                    try {
+                        var _ = load(placement, template);
+                    } catch (RuntimeException e) {
+                        // The scheduling loop reports the cause when it skips the workload.
+
+                        forget(placement);
+                    }
+                });
+    }
+
+    /**
+     * Keeps the priority of a set-aside workload known, so that it can be preempted. Returns true
+     * if it has just become known.
+     */
+    public boolean readManifestIfUnknown(ResourceKey placement) {
+        if (parsed.containsKey(placement) || cache.placement(placement).isEmpty()) {
+            return false;
+        }
+        Optional<Workload> manifest = readManifest(placement);
+        manifest.ifPresent(workload -> {
+            parsed.put(placement, workload);
+            updateCounts(workload, 1);
+            changes.invalidatePlacement(placement);
+        });
+        return manifest.isPresent();
+    }
+
+    /**
+     * Reads a template without its gang and the other objects of its namespace. Returns empty only
+     * for a manifest that admission refuses.
+     */
+    public Optional<Workload> readManifest(ResourceKey placement) {
+        var reader =
+                new WorkloadReader(
+                        _ -> List.of(), _ -> Optional.empty(), cache.workloadReader().priorityClasses());
+        try {
+            return template(placement)
+                    .map(template ->
+                            template.content()
+                                    .edit(root ->
+                                            root.withObject("/metadata/annotations")
+                                                    .remove(WorkloadGang.NAME_ANNOTATION)))
+                    .map(reader::read);
+        } catch (RuntimeException e) {
+            // The SetAside event already reports the cause.
+            return Optional.empty();
+        }
+    }
+
+    public PluginResponseCache pluginResponses() {
+        return pluginResponses;
+    }
+
+    /**
+ * Visits each parsed workload with its placement key.
+ */
+    void forEach(BiConsumer<ResourceKey, Workload> visitor) {
+        parsed.forEach(visitor);
+    }
+
+    public Optional<Workload> get(ResourceKey placement) {
+        return Optional.ofNullable(parsed.get(placement));
+    }
+
+    /**
+ * Returns the labels of a placement's workload, or empty if neither the workload nor its template is cached.
+ */
+    public Optional<Map<String, String>> labels(ResourceKey placement) {
+        return get(placement)
+                .map(Workload::labels)
+                .or(() -> template(placement).map(object -> object.content().labels()));
+    }
+
+    /**
+ * Returns an empty affinity index for the current policies.
+ */
+    public WorkloadAffinityIndex newAffinityIndex() {
+        return new WorkloadAffinityIndex(
+                cache.policies().values(), placement -> labels(placement).orElse(Map.of()));
+    }
+
+    public void forget(ResourceKey placement) {
+        pluginResponses.forget(placement);
+        Workload previous = parsed.remove(placement);
+        if (previous != null) {
+            updateCounts(previous, -1);
+            changes.invalidatePlacement(placement);
+        }
+    }
+
+    private void updateCounts(@Nullable Workload workload, int delta) {
+        if (workload != null) {
+            GangScheduling.keyOf(workload)
+                    .ifPresent(gang ->
+                            gangSizes.merge(
+                                    gang,
+                                    delta,
+                                    (count, increment) -> count + increment == 0 ? null : count + increment));
+            countByPriority.merge(
+                    workload.priority().value(),
+                    delta,
+                    (count, increment) -> count + increment == 0 ? null : count + increment);
+        }
+    }
+
+    public boolean hasPriorityBelow(int priority) {
+        return !countByPriority.isEmpty() && countByPriority.firstKey() < priority;
+    }
+}

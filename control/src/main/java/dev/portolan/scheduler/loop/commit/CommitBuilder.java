@@ -1,0 +1,316 @@
+package dev.portolan.scheduler.loop.commit;
+
+import dev.portolan.scheduler.loop.preemption.PreemptionPlanner;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.Toleration;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.SizeLimit;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Converts the scheduler's plans into commit effects, including those for the victims of preemption. Each new placement is marked as in flight, so that later decisions see its reservation. Not thread-safe.
+ */
+public final class CommitBuilder {
+    private static final int MAX_CLUSTERS_PER_EVENT = 3;
+
+    /** Leaves room for the members' status within the 1.5 MiB of a log entry. */
+    private static final int MAX_PLACEMENT_BYTES = 1 << 20;
+
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final InFlightPlacements inFlight;
+    private final PreemptionPlanner preemption;
+
+    /**
+ * The store revision that the latest decision was based on.
+ */
+    private Revision lastBaseRevision = Revision.ZERO;
+
+/**
+ * The number of earlier decisions on the same revision. Stored as {@code spec.turn}, so that decisions can be replayed in order.
+ */
+    private int sequence;
+
+    public CommitBuilder(
+            PlacementDecider decider,
+            ClusterCache cache,
+            WorkloadCache workloads,
+            InFlightPlacements inFlight,
+            SchedulingView view,
+            GracePeriodTimers nominationGrace) {
+        this.cache = cache;
+        this.workloads = workloads;
+        this.inFlight = inFlight;
+        this.preemption =
+                new PreemptionPlanner(decider, cache, workloads, inFlight, view, nominationGrace);
+    }
+
+    /**
+ * Returns the commits for a plan and its preemption victims, or an empty list if nothing changes. A tentative in-flight entry for the key is discarded first.
+ */
+    public List<SchedulingEffect.Commit> build(ResourceKey key, SelectedWorkload selected, Plan plan, Term term, Instant now) {
+        inFlight.remove(key);
+        PreemptionPlanner.PreemptionResult result = preemption.selectVictims(key, selected, plan, now);
+        List<SchedulingEffect.Commit> commits = new ArrayList<>();
+        if (cache.isSkipped(key)
+                || cache.placement(key)
+                        .filter(current ->
+                                PlacementRenderer.isUnchanged(current, plan, result.nominated()))
+                        .isEmpty()) {
+            Plan explainedPlan =
+                    result.victims().isEmpty()
+                            ? plan
+                            : plan.withReasonAppended(
+                                    PlacementRenderer.VICTIMS_PREFIX.substring(2)
+                                            + describeVictims(result, key.namespace()));
+            commits.add(commitEffect(key, selected, explainedPlan, result.nominated(), term, now));
+        }
+        Map<Placement, List<PreemptionPlanner.Victim>> victimsByPlacement = new LinkedHashMap<>();
+        result.victims()
+                .forEach(victim ->
+                        victimsByPlacement
+                                .computeIfAbsent(victim.placement(), victimPlacement -> new ArrayList<>())
+                                .add(victim));
+        victimsByPlacement.forEach((placement, victims) ->
+                preempt(placement, victims, selected.workload(), term, now).ifPresent(commits::add));
+        return commits;
+    }
+
+    /**
+     * Returns the commit that stops a workload without a policy and records where its volumes are,
+     * or empty if that is done or in flight. The placement and its template must exist.
+     */
+    public Optional<SchedulingEffect.Commit> stop(ResourceKey key, Term term, Instant now) {
+        Placement current = cache.placement(key).orElseThrow();
+        if (inFlight.contains(key)
+                || (current.spec().policy().isEmpty() && current.spec().clusters().isEmpty())) {
+            return Optional.empty();
+        }
+        StoredObject template = workloads.template(key).orElseThrow();
+        Optional<StoredObject> stored = cache.get(key);
+        String reason =
+                "stopped because no policy selects the workload; its volumes remain on " + current.replicasWithVolumes().keySet();
+        PlacementRenderer.Rendered next = PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
+        inFlight.put(next.placement());
+        return Optional.of(
+                new SchedulingEffect.Commit(
+                        commitRequest(key, next, stored, template, term),
+                        new SchedulingEffect.RecordEvent(template, Severity.Warning, "VolumesRetained", reason)));
+    }
+
+    /**
+     * Returns the commit that evicts a set-aside workload from drained members, if there are any.
+     * The replicas get no replacement until the workload is corrected. Tolerations and pinned or
+     * protected volumes keep them in place.
+     */
+    public Optional<SchedulingEffect.Commit> evictFromDrained(ResourceKey key, Term term, Instant now) {
+        List<ClusterReplicas> shares =
+                cache.placement(key).map(found -> found.spec().clusters()).orElse(List.of());
+        if (inFlight.contains(key)
+                || shares.stream().noneMatch(share -> mustLeave(share.cluster(), List.of()))) {
+            return Optional.empty();
+        }
+        Workload workload = workloads.readManifest(key).orElse(null);
+        if (workload == null || workload.request().pods() == 0) {
+            return Optional.empty();
+        }
+        StoredObject template = workloads.template(key).orElseThrow();
+        Optional<PlacementPolicy> policy =
+                cache.matcher()
+                        .match(template.content())
+                        .filter(_ -> cache.parseErrorOf(key).isEmpty());
+        List<Toleration> tolerations =
+                policy.map(found -> found.spec().tolerations()).orElse(List.of());
+        List<ClusterReplicas> remaining =
+                shares.stream().filter(share -> !mustLeave(share.cluster(), tolerations)).toList();
+        if (remaining.equals(shares)
+                || policy.map(workload::isPinnedToVolumes).orElse(workload.hasPersistentData())
+                || !cache.protectedVolumes().applicationFor(workload.ref()).isEmpty()) {
+            return Optional.empty();
+        }
+        String reason =
+                "evicted from drained members; the replicas are not replaced while the workload is"
+                        + " set aside";
+        Optional<StoredObject> stored = cache.get(key);
+        PlacementRenderer.Rendered next =
+                PlacementRenderer.preempted(
+                        stored.orElseThrow(), remaining, workload.hasPersistentData(), reason, now);
+        inFlight.put(next.placement());
+        return Optional.of(
+                new SchedulingEffect.Commit(
+                        commitRequest(key, next, stored, template, term),
+                        new SchedulingEffect.RecordEvent(template, Severity.Warning, "Evicted", reason)));
+    }
+
+    private boolean mustLeave(ClusterName cluster, List<Toleration> tolerations) {
+        return Stream.ofNullable(cache.members().get(cluster))
+                .flatMap(member -> member.spec().taints().stream())
+                .filter(taint ->
+                        taint.key().equals(Taint.DRAINED)
+                                && taint.effect() == Taint.Effect.NoExecute)
+                .anyMatch(taint ->
+                        tolerations.stream().noneMatch(toleration -> toleration.tolerates(taint)));
+    }
+
+    private static String describeVictims(PreemptionPlanner.PreemptionResult result, Namespace viewer) {
+        return result.victims().stream()
+                .map(victim ->
+                        victim.replicas()
+                                + " of "
+                                + nameVisibleTo(viewer, victim.placement().workload())
+                                + " on "
+                                + victim.cluster())
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Hides the names of other tenants' workloads from events and statuses. */
+    private static String nameVisibleTo(Namespace viewer, WorkloadRef workload) {
+        return workload.namespace().equals(viewer)
+                ? workload.toString()
+                : "a workload of another namespace";
+    }
+
+    /**
+ * Returns the commit that evicts replicas of a placement in favour of a higher-priority workload.
+ */
+    private Optional<SchedulingEffect.Commit> preempt(
+            Placement placement,
+            List<PreemptionPlanner.Victim> victims,
+            Workload preemptor,
+            Term term,
+            Instant now) {
+        Map<ClusterName, Integer> shares = new TreeMap<>();
+        placement.spec().clusters().forEach(share -> shares.put(share.cluster(), share.replicas()));
+        victims.forEach(victim -> shares.merge(victim.cluster(), -victim.replicas(), Integer::sum));
+        List<ClusterReplicas> remaining =
+                shares.entrySet().stream()
+                        .filter(entry -> entry.getValue() > 0)
+                        .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
+                        .toList();
+        String reason =
+                victims.stream().map(victim -> victim.replicas() + " preempted on " + victim.cluster()).collect(Collectors.joining(", ")) + " by " + nameVisibleTo(placement.namespace(), preemptor.ref()) + ", which has priority " + preemptor.priority().value();
+        ResourceKey key = placement.key();
+        boolean hasPersistentData =
+                workloads.get(key).filter(Workload::hasPersistentData).isPresent();
+        return workloads
+                .template(key)
+                .flatMap(template ->
+                        cache.get(key)
+                                .map(stored -> {
+                                    PlacementRenderer.Rendered next =
+                                            PlacementRenderer.preempted(
+                                                    stored, remaining, hasPersistentData, reason, now);
+                                    inFlight.put(next.placement());
+                                    return new SchedulingEffect.Commit(
+                                            commitRequest(
+                                                    key,
+                                                    next,
+                                                    Optional.of(stored),
+                                                    template,
+                                                    term),
+                                            new SchedulingEffect.RecordEvent(
+                                                    template,
+                                                    Severity.Warning,
+                                                    "Preempted",
+                                                    reason));
+                                }));
+    }
+
+    private SchedulingEffect.Commit commitEffect(
+            ResourceKey key,
+            SelectedWorkload selected,
+            Plan plan,
+            List<ClusterReplicas> nominated,
+            Term term,
+            Instant now) {
+        StoredObject template = selected.template();
+        Optional<StoredObject> stored = cache.get(key);
+        sequence = plan.basedOn().equals(lastBaseRevision) ? sequence + 1 : 0;
+        lastBaseRevision = plan.basedOn();
+        PlacementRenderer.Rendered next =
+                PlacementRenderer.render(
+                        plan,
+                        nominated,
+                        selected.policy().spec().plugins().isEmpty()
+                                ? List.of()
+                                : workloads.pluginResponses().get(key),
+                        template,
+                        stored,
+                        now,
+                        sequence);
+        SizeLimit.require(
+                "the Placement", next.content().memoryBytes(), MAX_PLACEMENT_BYTES, "bytes");
+        inFlight.put(next.placement());
+        return new SchedulingEffect.Commit(
+                commitRequest(key, next, stored, template, term), eventFor(template, plan));
+    }
+
+    /**
+     * An object without pods has no replicas to miss, so a skipped cluster needs its own warning.
+     */
+    private static SchedulingEffect.RecordEvent eventFor(StoredObject template, Plan plan) {
+        if (plan.unplaced() > 0
+                || (plan.clusters().isEmpty()
+                        && plan.refusals().containsKey(PlacementVerdict.NOT_PERMITTED))) {
+            return new SchedulingEffect.RecordEvent(template, Severity.Warning, "Unplaced", plan.reason());
+        }
+        if (plan.workload().request().pods() == 0
+                && plan.refusals().containsKey(PlacementVerdict.KIND_NOT_SERVED)) {
+            String skipped =
+                    plan.verdicts().stream()
+                            .filter(verdict -> verdict.refusedBy().equals(PlacementVerdict.KIND_NOT_SERVED))
+                            .limit(MAX_CLUSTERS_PER_EVENT)
+                            .map(PlacementVerdict::reason)
+                            .collect(Collectors.joining(". "));
+            return new SchedulingEffect.RecordEvent(template, Severity.Warning, "KindNotServed", skipped);
+        }
+        return new SchedulingEffect.RecordEvent(template, Severity.Normal, "Placed", plan.reason());
+    }
+
+    private static PlanCommitter.Commit commitRequest(
+            ResourceKey key,
+            PlacementRenderer.Rendered next,
+            Optional<StoredObject> stored,
+            StoredObject template,
+            Term term) {
+        return new PlanCommitter.Commit(
+                key,
+                next.content(),
+                stored.map(StoredObject::revision),
+                template.key(),
+                template.revision(),
+                term);
+    }
+}

@@ -1,0 +1,327 @@
+package dev.portolan.scheduler.loop.commit;
+
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.PluginResponse;
+import dev.portolan.model.policy.QuotaLimit;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.Workload;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Builds the Placement object that records a scheduling decision. The status that member clusters have reported is preserved. Pure.
+ */
+public final class PlacementRenderer {
+    /**
+ * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when reasons are compared.
+ */
+    static final String VICTIMS_PREFIX = "; makes room: ";
+
+    private PlacementRenderer() {}
+
+    /**
+ * Returns the spec for a plan.
+ * @param sequence the number of earlier decisions that were based on the same revision
+ */
+    public static Placement.Spec spec(Plan plan, Instant now, int sequence) {
+        Workload workload = plan.workload();
+        return new Placement.Spec(
+                new Placement.Target(
+                        workload.ref().apiVersion(), workload.ref().kind(), workload.ref().name()),
+                plan.policy().display(),
+                workload.replicas(),
+                workload.request(),
+                plan.clusters(),
+                workload.dependencies().stream()
+                        .map(key ->
+                                new Placement.Dependency(
+                                        key.type().group(), key.type().plural(), key.name()))
+                        .toList(),
+                plan.basedOn(),
+                now,
+                sequence);
+    }
+
+    /**
+ * Returns true if a plan matches the stored placement and needs no commit. Scores are ignored, because they drift with every measurement. The reason is compared only if replicas are unplaced.
+ * @param nominated the capacity that preemption is freeing for this workload
+ */
+    static boolean isUnchanged(Placement current, Plan plan, List<ClusterReplicas> nominated) {
+        Placement.Spec currentSpec = current.spec();
+        Placement.Spec nextSpec = spec(plan, currentSpec.madeAt(), currentSpec.turn());
+        return !currentSpec.basedOn().equals(Revision.ZERO)
+                && nextSpec.workload().equals(currentSpec.workload())
+                && nextSpec.policy().equals(currentSpec.policy())
+                && nextSpec.replicas() == currentSpec.replicas()
+                && nextSpec.request().equals(currentSpec.request())
+                && nextSpec.clusters().equals(currentSpec.clusters())
+                && nextSpec.dependencies().equals(currentSpec.dependencies())
+                && nominated.equals(current.status().nominated())
+                && retainedVolumes(current, plan).equals(current.status().retainedVolumes())
+                && plan.unplaced() == current.status().unplaced()
+                && (plan.unplaced() == 0 || isSameReason(plan, current));
+    }
+
+    /**
+ * Compares reasons without the victims and without other workloads' quota usage, which can change while the outcome stays the same.
+ */
+    private static boolean isSameReason(Plan plan, Placement current) {
+        String before = current.status().reason().replaceFirst(VICTIMS_PREFIX + ".*", "");
+        return plan.reason().equals(before)
+                || QuotaLimit.stripUsage(plan.reason()).equals(QuotaLimit.stripUsage(before));
+    }
+
+    /**
+ * A new version of a placement, both as a model value and as the document to store.
+ */
+    public record Rendered(Placement placement, Document content) {}
+
+    static Rendered render(
+            Plan plan,
+            List<ClusterReplicas> nominated,
+            List<PluginResponse> pluginResponses,
+            StoredObject template,
+            Optional<StoredObject> stored,
+            Instant now,
+            int sequence) {
+        Optional<Placement> before = stored.map(object -> Placement.read(object.content()));
+        Placement next =
+                new Placement(
+                        plan.workload().ref().namespace(),
+                        plan.workload().ref().placementName(),
+                        spec(plan, now, sequence),
+                        status(plan, nominated, pluginResponses, before, now));
+        ObjectNode root =
+                stored.map(object -> object.content().mutableCopy())
+                        .orElseGet(() -> newObject(plan.workload(), template, now));
+        root.putPOJO("spec", next.spec());
+        ObjectNode status = root.withObject("/status");
+        status.putPOJO("conditions", next.status().conditions());
+        status.put("unplaced", plan.unplaced());
+        status.put("reason", plan.reason());
+        status.putPOJO("verdicts", next.status().verdicts());
+        status.putPOJO("refusals", next.status().refusals());
+        status.putPOJO("history", next.status().history());
+        setRetainedVolumes(status, next.status().retainedVolumes());
+        if (pluginResponses.isEmpty()) {
+            status.remove("opinions");
+        } else {
+            status.putPOJO("opinions", pluginResponses);
+        }
+        if (next.status().preempted() == 0) {
+            status.remove("preempted");
+        } else {
+            status.put("preempted", next.status().preempted());
+        }
+        if (nominated.isEmpty()) {
+            status.remove("nominated");
+        } else {
+            status.putPOJO("nominated", nominated);
+        }
+        // Serialize the tree, because readers cannot navigate into its POJO nodes.
+        return new Rendered(next, Document.packed(Document.wrap(root).toBytes()));
+    }
+
+    /**
+ * Returns the placement after preemption. The evicted replicas count as unplaced.
+ */
+    static Rendered preempted(
+            StoredObject stored,
+            List<ClusterReplicas> remaining,
+            boolean hasPersistentData,
+            String reason,
+            Instant now) {
+        Placement before = Placement.read(stored.content());
+        int evicted = totalReplicas(before.spec().clusters()) - totalReplicas(remaining);
+        List<Placement.Decision> history = prependToHistory(before.status(), remaining, reason, now);
+        Document content =
+                stored.content()
+                        .edit(root -> {
+                            overrideClusters(root, remaining);
+                            ObjectNode status = root.withObject("/status");
+                            status.put("unplaced", before.status().unplaced() + evicted);
+                            status.put("preempted", before.status().preempted() + evicted);
+                            if (hasPersistentData) {
+                                setRetainedVolumes(status, before.volumesRetainedAfter(remaining));
+                            }
+                            status.put("reason", reason);
+                            status.set("history", Json.array(history));
+                            status.set(
+                                    "conditions",
+                                    Json.array(
+                                            Condition.of(
+                                                            Placement.SCHEDULED,
+                                                            false,
+                                                            "Preempted",
+                                                            reason,
+                                                            now)
+                                                    .mergeInto(before.status().conditions())));
+                        });
+        return new Rendered(Placement.read(content), content);
+    }
+
+    /** Returns a placement without policy and replicas that still records where the volumes are. */
+    static Rendered stopped(StoredObject stored, String reason, Instant now) {
+        Placement before = Placement.read(stored.content());
+        Condition unscheduled =
+                Condition.of(Placement.SCHEDULED, false, UnselectedObjectReporter.REASON, reason, now);
+        Document content =
+                stored.content()
+                        .edit(root -> {
+                            overrideClusters(root, List.of());
+                            root.withObject("/spec").put("policy", "").put("replicas", 0);
+                            ObjectNode status = root.withObject("/status");
+                            status.remove(
+                                    List.of(
+                                            "nominated",
+                                            "preempted",
+                                            "verdicts",
+                                            "refusals",
+                                            "opinions"));
+                            status.put("unplaced", 0).put("reason", reason);
+                            setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
+                            status.set(
+                                    "history",
+                                    Json.array(prependToHistory(before.status(), List.of(), reason, now)));
+                            status.set(
+                                    "conditions",
+                                    Json.array(
+                                            unscheduled.mergeInto(before.status().conditions())));
+                        });
+        return new Rendered(Placement.read(content), content);
+    }
+
+    /**
+ * Returns the placement after a rebalance has moved replicas.
+ */
+    public static Rendered moved(
+            StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {
+        Placement.Status before = Placement.read(stored.content()).status();
+        int placed = totalReplicas(Placement.read(stored.content()).spec().clusters());
+        int unplaced = Math.max(0, before.unplaced() - (totalReplicas(clusters) - placed));
+        List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
+        Document content =
+                stored.content()
+                        .edit(root -> {
+                            overrideClusters(root, clusters);
+                            ObjectNode status = root.withObject("/status");
+                            status.put("unplaced", unplaced);
+                            status.put("reason", reason);
+                            status.set("history", Json.array(history));
+                        });
+        return new Rendered(Placement.read(content), content);
+    }
+
+    /**
+ * Sets an assignment that did not come from the scheduler. Removing {@code basedOn} makes the loop's next decision rewrite the placement with its own explanation.
+ */
+    private static void overrideClusters(ObjectNode root, List<ClusterReplicas> clusters) {
+        ObjectNode spec = root.withObject("/spec");
+        spec.remove("basedOn");
+        spec.set("clusters", Json.array(clusters));
+    }
+
+    private static int totalReplicas(List<ClusterReplicas> shares) {
+        return shares.stream().mapToInt(ClusterReplicas::replicas).sum();
+    }
+
+    private static Placement.Status status(
+            Plan plan,
+            List<ClusterReplicas> nominated,
+            List<PluginResponse> pluginResponses,
+            Optional<Placement> existing,
+            Instant now) {
+        Placement.Status before = existing.map(Placement::status).orElse(Placement.Status.EMPTY);
+        boolean sameClusters =
+                existing.filter(placement -> placement.spec().clusters().equals(plan.clusters()))
+                        .isPresent();
+        return new Placement.Status(
+                scheduledCondition(plan, now).mergeInto(before.conditions()),
+                plan.unplaced(),
+                plan.reason(),
+                plan.topVerdicts(),
+                plan.refusals(),
+                before.clusters(),
+                sameClusters ? before.history() : prependToHistory(before, plan.clusters(), plan.reason(), now),
+                nominated,
+                Math.min(before.preempted(), plan.unplaced()),
+                pluginResponses,
+                existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()));
+    }
+
+    private static List<ClusterReplicas> retainedVolumes(Placement current, Plan plan) {
+        return plan.workload().isPinnedToVolumes(plan.policy())
+                ? current.volumesRetainedAfter(plan.clusters())
+                : List.of();
+    }
+
+    private static void setRetainedVolumes(ObjectNode status, List<ClusterReplicas> retained) {
+        if (retained.isEmpty()) {
+            status.remove("retainedVolumes");
+        } else {
+            status.set("retainedVolumes", Json.array(retained));
+        }
+    }
+
+    private static Condition scheduledCondition(Plan plan, Instant now) {
+        String reason =
+                plan.unplaced() == 0
+                        ? "Placed"
+                        : plan.clusters().isEmpty() ? "FitsNowhere" : "Unplaced";
+        return Condition.of(Placement.SCHEDULED, plan.unplaced() == 0, reason, plan.reason(), now);
+    }
+
+    private static List<Placement.Decision> prependToHistory(
+            Placement.Status before, List<ClusterReplicas> clusters, String reason, Instant now) {
+        List<Placement.Decision> decisions = new ArrayList<>();
+        decisions.add(new Placement.Decision(now, clusters, reason));
+        decisions.addAll(before.history());
+        return decisions.subList(0, Math.min(decisions.size(), Placement.Status.MAX_HISTORY_ENTRIES));
+    }
+
+    private static ObjectNode newObject(Workload workload, StoredObject template, Instant now) {
+        ResourceKey key = Placement.key(workload.ref());
+        ObjectNode root = Json.mapper().createObjectNode();
+        root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", Placement.KIND);
+        ObjectNode metadata = root.putObject("metadata").put("name", key.name());
+        if (!key.namespace().isNone()) {
+            metadata.put("namespace", key.namespace().name());
+        }
+        String ownerUid = template.content().uid();
+        metadata.put(
+                "uid",
+                UUID.nameUUIDFromBytes(
+                                (key + "@" + ownerUid + "@" + template.created())
+                                        .getBytes(StandardCharsets.UTF_8))
+                        .toString());
+        metadata.put(
+                "creationTimestamp",
+                now.truncatedTo(java.time.temporal.ChronoUnit.SECONDS).toString());
+        if (!ownerUid.isEmpty()) {
+            metadata.putArray("ownerReferences")
+                    .addObject()
+                    .put("apiVersion", workload.ref().apiVersion())
+                    .put("kind", workload.ref().kind())
+                    .put("name", workload.ref().name())
+                    .put("uid", ownerUid)
+                    .put("controller", true);
+        }
+        return root;
+    }
+}

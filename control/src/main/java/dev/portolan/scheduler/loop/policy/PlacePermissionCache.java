@@ -1,0 +1,92 @@
+package dev.portolan.scheduler.loop.policy;
+
+import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.access.RuleResolver;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Caches the RBAC result that limits a policy: the member clusters on which its author has the {@code place} verb, for each namespace. Not thread-safe.
+ */
+public final class PlacePermissionCache {
+    /**
+ * Kinds that grant permissions or set limits. A namespaced policy without a recorded author may not propagate them to new clusters.
+ */
+    private static final Set<String> PRIVILEGED_KINDS =
+            Set.of("Role", "RoleBinding", "ResourceQuota", "LimitRange");
+
+    private static final PlacePermission NEEDS_AUTHOR =
+            new PlacePermission(
+                    false,
+                    Set.of(),
+                    "it has no recorded author; an administrator can annotate it with "
+                            + PolicyAuthor.TAKE_OVER_ANNOTATION
+                            + "=true");
+
+    private final Map<ResourceKey, PolicyAuthor> authors = new HashMap<>();
+    private final Map<Namespace, Map<PolicyAuthor, PlacePermission>> cached = new HashMap<>();
+    private final RuleResolver rules;
+
+    public PlacePermissionCache(RuleResolver rules) {
+        this.rules = rules;
+    }
+
+    public void clear() {
+        authors.clear();
+        cached.clear();
+    }
+
+    public void putPolicy(StoredObject policy) {
+        PolicyAuthor.of(policy.content()).ifPresent(author -> authors.put(policy.key(), author));
+    }
+
+    public void removePolicy(ResourceKey policy) {
+        PolicyAuthor author = authors.remove(policy);
+        if (author != null) {
+            // The namespace's entry stays: it records that decisions there depend on RBAC.
+            cached.values().forEach(byAuthor -> byAuthor.remove(author));
+        }
+    }
+
+    public PlacePermission permissionFor(PlacementPolicy policy, WorkloadRef object) {
+        Namespace namespace =
+                object.kind().equals("Namespace")
+                        ? Namespace.of(object.name())
+                        : object.namespace();
+        PolicyAuthor author = authors.get(PolicyMatcher.keyOf(policy));
+        if (author == null) {
+            boolean privileged = namespace.isSystem() || PRIVILEGED_KINDS.contains(object.kind());
+            return privileged && !policy.namespace().isNone()
+                    ? NEEDS_AUTHOR
+                    : PlacePermission.EVERYWHERE;
+        }
+        if (author.inAdministratorsGroup()) {
+            return PlacePermission.EVERYWHERE;
+        }
+        return cached.computeIfAbsent(namespace, _ -> new HashMap<>())
+                .computeIfAbsent(author, _ -> PlacePermission.of(rules, author, namespace));
+    }
+
+    /** Evicts the entries that a changed object can affect, and returns their namespaces. */
+    public Set<Namespace> invalidate(ResourceKey changed) {
+        if (!changed.type().group().equals(RuleResolver.RBAC_GROUP)) {
+            return Set.of();
+        }
+        if (!changed.namespace().isNone()) {
+            return cached.remove(changed.namespace()) == null
+                    ? Set.of()
+                    : Set.of(changed.namespace());
+        }
+        Set<Namespace> evicted = Set.copyOf(cached.keySet());
+        cached.clear();
+        return evicted;
+    }
+}

@@ -1,0 +1,249 @@
+package dev.portolan.scheduler.loop.preemption;
+
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Selects lower-priority replicas to evict for a workload that does not fit (the preemptor). The search prefers few victims of the lowest priority, and respects {@link DisruptionBudgets}. The freed capacity is nominated for the preemptor: no other workload gets it while the victims' pods terminate.
+ * 
+ * <p>Workloads with protected volumes are never victims. Gang members never preempt, because the rest of the gang might still not fit. Not thread-safe.
+ */
+public final class PreemptionPlanner {
+    /**
+ * The age at which a nomination is dropped and victims are selected again.
+ */
+    static final Duration NOMINATION_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final int MAX_CANDIDATES = 2_000;
+    private static final int MAX_REPRIEVE_ATTEMPTS = 32;
+
+    private final PlacementDecider decider;
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final InFlightPlacements inFlight;
+    private final SchedulingView view;
+
+    /**
+ * Briefly keeps a nomination that looks invalid, because members report terminated pods and free capacity separately.
+ */
+    private final GracePeriodTimers nominationGrace;
+
+    /**
+ * Replicas of one placement to evict from one cluster.
+ */
+    public record Victim(Placement placement, ClusterName cluster, int replicas) {}
+
+    /**
+ * The outcome of a search for victims.
+ * @param nominated the preemptor's additional replicas that will fit after the evictions
+ * @param victims the new evictions; empty if an earlier nomination is kept
+ */
+    public record PreemptionResult(List<ClusterReplicas> nominated, List<Victim> victims) {
+        static final PreemptionResult NONE = new PreemptionResult(List.of(), List.of());
+    }
+
+    public PreemptionPlanner(
+            PlacementDecider decider,
+            ClusterCache cache,
+            WorkloadCache workloads,
+            InFlightPlacements inFlight,
+            SchedulingView view,
+            GracePeriodTimers nominationGrace) {
+        this.decider = decider;
+        this.cache = cache;
+        this.workloads = workloads;
+        this.inFlight = inFlight;
+        this.view = view;
+        this.nominationGrace = nominationGrace;
+    }
+
+    /**
+ * Returns the victims and the nomination for a workload. Both are empty if preemption is unnecessary, forbidden or of no use.
+ * @param key the preemptor's placement, which must not be in flight
+ * @param plan the scheduler's plan without preemption
+ */
+    public PreemptionResult selectVictims(ResourceKey key, SelectedWorkload preemptor, Plan plan, Instant now) {
+        if (plan.unplaced() == 0) {
+            nominationGrace.remove(key);
+            return PreemptionResult.NONE;
+        }
+        Optional<Placement> nominee =
+                cache.placement(key)
+                        .filter(placement ->
+                                !placement.status().nominated().isEmpty()
+                                        && now.isBefore(placement.spec().madeAt().plus(NOMINATION_TIMEOUT)));
+        boolean nominationValid = nominee.isPresent() && isNominationValid(key, preemptor, plan, nominee.get(), now);
+        if (nominationValid) {
+            nominationGrace.remove(key);
+        }
+        if (nominationValid || (nominee.isPresent() && nominationGrace.shouldWait(key, now))) {
+            return new PreemptionResult(nominee.get().status().nominated(), List.of());
+        }
+        int priority = preemptor.workload().priority().value();
+        if (!preemptor.workload().priority().preempts()
+                || preemptor.workload().gang().isPresent()
+                || !workloads.hasPriorityBelow(priority)) {
+            return PreemptionResult.NONE;
+        }
+        List<Victim> candidates = candidates(priority);
+        int minUnplaced = unplacedWithout(preemptor, candidates, now);
+        if (minUnplaced >= plan.unplaced()) {
+            return PreemptionResult.NONE;
+        }
+        List<Victim> chosen = reprieve(preemptor, shortestSufficientPrefix(preemptor, candidates, minUnplaced, now), minUnplaced, now);
+        return new PreemptionResult(nominated(planWithout(preemptor, chosen, now), plan), chosen);
+    }
+
+    /**
+ * Returns true if the nominated replicas will fit once all terminating pods are gone. They may not if a victim's commit was refused or lost.
+ */
+    private boolean isNominationValid(
+            ResourceKey key, SelectedWorkload preemptor, Plan plan, Placement nominee, Instant now) {
+        int nominated =
+                nominee.status().nominated().stream().mapToInt(ClusterReplicas::replicas).sum();
+        Plan afterTermination =
+                view.decide(
+                        decider, preemptor.workload(), preemptor.policy(), view.terminatingExcept(key), now);
+        return afterTermination.unplaced() <= plan.unplaced() - nominated;
+    }
+
+    /** Returns the preemptible units: lowest priority first, then the largest pods. */
+    private List<Victim> candidates(int preemptorPriority) {
+        DisruptionBudgets budgets = new DisruptionBudgets(cache, workloads);
+        ProtectedVolumeLocator volumes = cache.protectedVolumes();
+        record Candidate(int priority, Victim victim) {}
+        List<Candidate> candidates = new ArrayList<>();
+        cache.placements()
+                .forEach((key, placement) -> {
+                    int priority =
+                            workloads
+                                    .get(key)
+                                    .map(workload -> workload.priority().value())
+                                    .orElse(Integer.MAX_VALUE);
+                    if (priority < preemptorPriority
+                            && placement.spec().request().pods() > 0
+                            && !inFlight.contains(key)
+                            && volumes.applicationFor(placement.workload()).isEmpty()) {
+                        for (ClusterReplicas unit : units(placement, budgets.disruptionsAllowed(placement))) {
+                            candidates.add(
+                                    new Candidate(
+                                            priority,
+                                            new Victim(placement, unit.cluster(), unit.replicas())));
+                        }
+                    }
+                });
+        return candidates.stream()
+                .sorted(
+                        Comparator.comparingInt(Candidate::priority)
+                                .thenComparingLong(candidate ->
+                                        -candidate
+                                                .victim()
+                                                .placement()
+                                                .spec()
+                                                .request()
+                                                .cpu()
+                                                .value()))
+                .limit(MAX_CANDIDATES)
+                .map(Candidate::victim)
+                .toList();
+    }
+
+    private List<ClusterReplicas> units(Placement placement, int budget) {
+        return workloads
+                .template(placement.key())
+                .map(template ->
+                        PreemptionUnits.of(template.content(), placement.spec().clusters(), budget))
+                .orElse(List.of());
+    }
+
+    /**
+ * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting all of them.
+ */
+    private List<Victim> shortestSufficientPrefix(SelectedWorkload preemptor, List<Victim> candidates, int minUnplaced, Instant now) {
+        int tooFew = 0;
+        int enough = candidates.size();
+        while (enough - tooFew > 1) {
+            int middle = (tooFew + enough) / 2;
+            if (unplacedWithout(preemptor, candidates.subList(0, middle), now) <= minUnplaced) {
+                enough = middle;
+            } else {
+                tooFew = middle;
+            }
+        }
+        return candidates.subList(0, enough);
+    }
+
+    /**
+ * Drops victims that turn out to be unnecessary, starting with the highest priority.
+ */
+    private List<Victim> reprieve(SelectedWorkload preemptor, List<Victim> victims, int minUnplaced, Instant now) {
+        Map<Object, Victim> groups = new LinkedHashMap<>();
+        for (Victim victim : victims) {
+            groups.merge(
+                    List.of(victim.placement().key(), victim.cluster()),
+                    victim,
+                    (first, second) ->
+                            new Victim(
+                                    first.placement(),
+                                    first.cluster(),
+                                    first.replicas() + second.replicas()));
+        }
+        List<Victim> chosen = new ArrayList<>(groups.values());
+        for (int i = chosen.size() - 1, tried = 0; i >= 0 && tried < MAX_REPRIEVE_ATTEMPTS; i--, tried++) {
+            Victim reprieved = chosen.remove(i);
+            if (unplacedWithout(preemptor, chosen, now) > minUnplaced) {
+                chosen.add(i, reprieved);
+            }
+        }
+        return chosen;
+    }
+
+    private int unplacedWithout(SelectedWorkload preemptor, List<Victim> victims, Instant now) {
+        return planWithout(preemptor, victims, now).unplaced();
+    }
+
+    private Plan planWithout(SelectedWorkload preemptor, List<Victim> victims, Instant now) {
+        Map<ClusterName, ResourceVector> freedCapacity = new TreeMap<>();
+        for (Victim victim : victims) {
+            freedCapacity.merge(
+                    victim.cluster(),
+                    victim.placement().spec().request().times(victim.replicas()),
+                    ResourceVector::plus);
+        }
+        return view.decide(decider, preemptor.workload(), preemptor.policy(), freedCapacity, now);
+    }
+
+    private static List<ClusterReplicas> nominated(Plan afterPreemption, Plan plan) {
+        Map<ClusterName, Integer> gained = new TreeMap<>();
+        afterPreemption.clusters().forEach(share -> gained.put(share.cluster(), share.replicas()));
+        plan.clusters()
+                .forEach(share -> gained.merge(share.cluster(), -share.replicas(), Integer::sum));
+        return gained.entrySet().stream()
+                .filter(entry -> entry.getValue() > 0)
+                .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Chooses lower-priority replicas to evict when a workload does not fit, within PodDisruptionBudgets.
+ */
+@NullMarked
+package dev.portolan.scheduler.loop.preemption;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package dev.portolan.scheduler.loop.queue;
+
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Estimates the CPU cost of scheduling a workload, for the {@link FairWorkQueue}. A simple decision costs 1. The estimate uses object sizes instead of a clock, so the loop stays deterministic. An instance is valid for one step of the loop.
+ */
+final class DecisionCostEstimator {
+    private static final int CEL_COST_PER_UNIT = 2_000;
+    private static final int REPLICAS_PER_UNIT = 1_000;
+    private static final int TEMPLATE_BYTES_PER_UNIT = 32 * 1024;
+    private static final int SCANNED_BYTES_PER_UNIT = 256 * 1024;
+
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final Map<Namespace, Long> costByNamespace = new HashMap<>();
+
+    DecisionCostEstimator(ClusterCache cache, WorkloadCache workloads) {
+        this.cache = cache;
+        this.workloads = workloads;
+    }
+
+    long estimate(ResourceKey placement) {
+        return 1
+                + costByNamespace.computeIfAbsent(placement.namespace(), this::namespaceCost)
+                + workloads
+                        .template(placement)
+                        .map(template -> templateCost(template.content()))
+                        .orElse(0L)
+                + workloads.get(placement).map(workloads::gangSize).orElse(0);
+    }
+
+    private static long templateCost(Document template) {
+        return template.weight() / TEMPLATE_BYTES_PER_UNIT
+                + Math.max(0, template.at("spec", "replicas").asInt()) / REPLICAS_PER_UNIT;
+    }
+
+    /**
+     * A decision scans the namespace's policies and Services, and runs one policy's CEL on every
+     * cluster.
+     */
+    private long namespaceCost(Namespace namespace) {
+        long scannedBytes =
+                Stream.of(ResourceType.PLACEMENT_POLICIES, ResourceType.SERVICES)
+                        .flatMap(type -> cache.list(type, namespace).stream())
+                        .mapToLong(Document::weight)
+                        .sum();
+        return scannedBytes / SCANNED_BYTES_PER_UNIT
+                + cache.matcher().highestExpressionCost(namespace)
+                        * cache.members().size()
+                        / CEL_COST_PER_UNIT;
+    }
+}

@@ -1,0 +1,193 @@
+package dev.portolan.scheduler.loop.queue;
+
+import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.JobOutcome;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Determines which placements a watch event may invalidate. Routine status updates and measurement jitter do not reschedule fully placed workloads. To recognise them, the classifier keeps a {@link ClusterDigest} of each member. Not thread-safe.
+ */
+public final class WatchEventClassifier {
+    private final Map<ClusterName, ClusterDigest> digests = new HashMap<>();
+
+    /**
+ * The placements to reschedule after an event.
+ */
+    public enum Scope {
+        NOTHING,
+        /**
+ * The placement of the changed template.
+ */
+        OBJECT,
+        /**
+ * The placements of the changed object and of the workloads that depend on it.
+ */
+        DEPENDENTS,
+        /**
+ * The changed Placement itself.
+ */
+        PLACEMENT,
+        /**
+ * The workload of the changed ProtectedApplication.
+ */
+        APPLICATION,
+        /**
+ * The placements that are short of capacity.
+ */
+        UNPLACED,
+        /**
+ * All placements whose policy reschedules when a cluster joins or becomes ready again.
+ */
+        CLUSTER_JOINED,
+        /**
+ * All placements whose policy reschedules when a cluster's properties change.
+ */
+        CLUSTER_CHANGED,
+        /**
+ * All placements in the namespace of the changed policy.
+ */
+        NAMESPACE,
+        EVERYTHING
+    }
+
+    void clear() {
+        digests.clear();
+    }
+
+    /**
+ * Records a member's current state, for comparison with later events.
+ */
+    void recordBaseline(MemberCluster member) {
+        digests.put(member.name(), ClusterDigest.of(member, Optional.empty()));
+    }
+
+    /**
+ * Returns the scope of an event.
+ * @param cache a cache that has already applied the event
+ */
+    Scope classify(WatchEvent event, ClusterCache cache) {
+        ResourceType type = event.object().key().type();
+        if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
+            Scope clusterScope = classifyClusterEvent(event, cache);
+            return AdoptableWorkloads.affectsDecisions(event) ? Scope.EVERYTHING : clusterScope;
+        }
+        if (ClusterCache.isPolicy(type)) {
+
+            Scope scope =
+                    event.object().key().namespace().isNone() ? Scope.EVERYTHING : Scope.NAMESPACE;
+            return differs(event, "spec") || differs(event, "status", PolicyAuthor.FIELD)
+                    ? scope
+                    : Scope.NOTHING;
+        }
+        if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
+            return differs(event, "spec") ? Scope.UNPLACED : Scope.NOTHING;
+        }
+        if (type.equals(ResourceType.PLACEMENTS)) {
+            // A reservation counts against every node pool until its pods are seen running.
+            return (differs(event, "spec") || refusalsDiffer(event))
+                    ? Scope.PLACEMENT
+                    : (differs(event, "status", "nominated")
+                                    || differs(event, "status", "clusters"))
+                            ? Scope.UNPLACED
+                            : Scope.NOTHING;
+        }
+        if (type.equals(ResourceType.PRIORITY_CLASSES) && differs(event, "value")) {
+            return Scope.EVERYTHING;
+        }
+        if (type.equals(ResourceType.PROTECTED_APPLICATIONS)) {
+            return differs(event, "spec") || differs(event, "status", "primary")
+                    ? Scope.APPLICATION
+                    : Scope.NOTHING;
+        }
+        if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.VOLUME_CLAIMS)) {
+            return differs(event, "spec") || differs(event, "metadata", "labels")
+                    ? Scope.DEPENDENTS
+                    : Scope.NOTHING;
+        }
+        if (type.equals(ResourceType.SERVICE_ACCOUNTS)
+                && (differs(event, "secrets") || differs(event, "imagePullSecrets"))) {
+            return Scope.DEPENDENTS;
+        }
+        return PlaceableObjects.canBePlaced(event.object().key()) && differsAsTemplate(event)
+                ? Scope.OBJECT
+                : Scope.NOTHING;
+    }
+
+    private Scope classifyClusterEvent(WatchEvent event, ClusterCache cache) {
+        Optional<MemberCluster> member =
+                cache.members().entrySet().stream()
+                        .filter(entry -> entry.getKey().value().equals(event.object().key().name()))
+                        .map(Map.Entry::getValue)
+                        .findFirst();
+        if (member.isEmpty()) {
+            digests.keySet().removeIf(name -> name.value().equals(event.object().key().name()));
+            return Scope.EVERYTHING;
+        }
+        ClusterName name = member.get().name();
+        Optional<ClusterDigest> before = Optional.ofNullable(digests.get(name));
+        ClusterDigest current = ClusterDigest.of(member.get(), before);
+        digests.put(name, current);
+        if (before.isEmpty() || (!before.get().ready() && current.ready())) {
+            return Scope.CLUSTER_JOINED;
+        }
+        if (current.isSameOrFullerThan(before.get())) {
+            return Scope.UNPLACED;
+        }
+        boolean availabilityChanged =
+                before.get().ready() != current.ready()
+                        || !before.get().lostSince().equals(current.lostSince());
+        return availabilityChanged ? Scope.EVERYTHING : Scope.CLUSTER_CHANGED;
+    }
+
+    /**
+ * Returns true if a Placement was deleted, or its clusters or requests changed. This may free capacity or satisfy the affinity of an unplaced workload.
+ */
+    static boolean mayFreeCapacity(WatchEvent event) {
+        return event.type() != WatchEvent.Type.ADDED
+                && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
+    }
+
+    private static boolean refusalsDiffer(WatchEvent event) {
+        return event.previous()
+                .filter(before -> !refusals(before).equals(refusals(event.object())))
+                .isPresent();
+    }
+
+    private static List<JsonNode> refusals(StoredObject placement) {
+        return placement.content().at("status", "clusters").findValues("refusal");
+    }
+
+    private static boolean differsAsTemplate(WatchEvent event) {
+        return differs(event, "spec")
+                || differs(event, "metadata", "labels")
+                || differs(event, "metadata", "annotations")
+                || differs(event, "metadata", "deletionTimestamp")
+                || JobOutcome.isFinished(event.object());
+    }
+
+    /**
+ * Returns true if the event changes the field at {@code path}. Creations and deletions always count as changes.
+ */
+    static boolean differs(WatchEvent event, String... path) {
+        if (event.type() != WatchEvent.Type.MODIFIED || event.previous().isEmpty()) {
+            return true;
+        }
+        JsonNode before = event.previous().get().content().at(path);
+        return !before.equals(event.object().content().at(path));
+    }
+}

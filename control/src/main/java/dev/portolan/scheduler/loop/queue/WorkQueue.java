@@ -1,0 +1,250 @@
+package dev.portolan.scheduler.loop.queue;
+
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.RescheduleTriggers;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The queue of placements that must be scheduled again because one of their inputs changed. Like a Kubernetes controller's event handlers, it maps each watch event to the affected keys. Not thread-safe.
+ */
+public final class WorkQueue {
+    /**
+ * Beyond this number, all placements are queued instead. Bounds memory on a follower node, which never polls.
+ */
+    private static final int MAX_AFFINITY_CHANGES = 10_000;
+
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final InFlightPlacements inFlight;
+    private final SchedulingView view;
+    private final WatchEventClassifier classifier = new WatchEventClassifier();
+    private final CapacityLimitedPlacements capacityLimited = new CapacityLimitedPlacements();
+    private final FairWorkQueue queue = new FairWorkQueue();
+    private final Set<AffinityChange> affinityChanges = new LinkedHashSet<>();
+
+    /**
+ * True if capacity may have become available since the last poll.
+ */
+    private boolean capacityFreed;
+
+    /**
+ * A change of a workload's clusters or labels, which may affect workloads that have affinity or anti-affinity to it.
+ * @param labels the workload's labels, or empty if they are no longer known
+ */
+    private record AffinityChange(ResourceKey placement, Optional<Map<String, String>> labels) {}
+
+    public WorkQueue(ClusterCache cache, WorkloadCache workloads, InFlightPlacements inFlight, SchedulingView view) {
+        this.cache = cache;
+        this.workloads = workloads;
+        this.inFlight = inFlight;
+        this.view = view;
+    }
+
+    /**
+ * Discards all state and queues every placement. Called after the store is listed.
+ */
+    public void reset() {
+        classifier.clear();
+        capacityLimited.clear();
+        queue.clear();
+        cache.members().values().forEach(classifier::recordBaseline);
+        addEverything();
+    }
+
+    /**
+ * Queues the placements that a change affects, and returns the scope of the change.
+ * @param event a change that the {@link ClusterCache} has already applied
+ */
+    public WatchEventClassifier.Scope onEvent(WatchEvent event) {
+        ResourceKey key = event.object().key();
+        addNamespaces(cache.permissions().invalidate(key));
+        WatchEventClassifier.Scope scope = classifier.classify(event, cache);
+        switch (scope) {
+            case NOTHING -> {}
+            case OBJECT -> {
+                queue.add(WorkloadCache.placementKeyOf(event.object()));
+                trackLabelChange(event);
+            }
+            case DEPENDENTS -> {
+                queue.add(WorkloadCache.placementKeyOf(event.object()));
+                queue.addAll(workloads.dependentsOf(event.object()));
+            }
+            case PLACEMENT -> {
+                if (!inFlight.matchesStored(key, cache.placement(key))) {
+                    queue.add(key);
+                }
+                if (WatchEventClassifier.differs(event, "spec", "clusters")) {
+                    track(new AffinityChange(key, workloads.labels(key)));
+                }
+                capacityFreed |= WatchEventClassifier.mayFreeCapacity(event);
+            }
+            case APPLICATION -> placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
+            case UNPLACED -> capacityFreed = true;
+            case CLUSTER_JOINED -> addEverythingExcept(triggers -> !triggers.whenClusterJoins());
+            case CLUSTER_CHANGED -> addEverythingExcept(triggers -> !triggers.whenClusterChanges());
+            case NAMESPACE -> queue.addAll(workloads.placementKeysIn(key.namespace()));
+            case EVERYTHING -> addEverything();
+        }
+        return scope;
+    }
+
+    /**
+ * Tracks both the old and the new labels, because affinity terms may match either.
+ */
+    private void trackLabelChange(WatchEvent event) {
+        event.previous()
+                .filter(before ->
+                        !before.content().labels().equals(event.object().content().labels()))
+                .ifPresent(before ->
+                        Stream.of(before, event.object())
+                                .map(object -> Optional.of(object.content().labels()))
+                                .map(labels ->
+                                        new AffinityChange(WorkloadCache.placementKeyOf(event.object()), labels))
+                                .forEach(this::track));
+    }
+
+    private void track(AffinityChange change) {
+        affinityChanges.add(change);
+        if (affinityChanges.size() > MAX_AFFINITY_CHANGES) {
+            addEverything();
+        }
+    }
+
+    private void addAffectedByAffinity() {
+        if (!affinityChanges.isEmpty()) {
+            WorkloadAffinityIndex affinityIndex = view.affinityIndex();
+            affinityChanges.forEach(change ->
+                    queue.addAll(affinityIndex.affectedBy(change.placement(), change.labels())));
+        }
+        affinityChanges.clear();
+    }
+
+    /**
+ * Queues every placement, except fully placed ones whose policy opts out through {@code spec.decideAgain}.
+ */
+    private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
+        Set<String> optedOutPolicies =
+                cache.policies().values().stream()
+                        .filter(policy -> optsOut.test(policy.spec().decideAgain()))
+                        .map(PlacementPolicy::display)
+                        .collect(Collectors.toSet());
+        addEverything();
+        if (!optedOutPolicies.isEmpty()) {
+            queue.removeIf(key ->
+                    cache.placement(key)
+                            .filter(placement ->
+                                    placement.status().unplaced() == 0
+                                            && optedOutPolicies.contains(placement.spec().policy()))
+                            .isPresent());
+        }
+    }
+
+    /**
+ * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the Namespaces themselves.
+ */
+    private void addNamespaces(Set<Namespace> namespaces) {
+        if (!namespaces.isEmpty()) {
+            workloads.placementKeys().stream()
+                    .filter(key -> key.namespace().isNone() || namespaces.contains(key.namespace()))
+                    .forEach(queue::add);
+        }
+    }
+
+    public void addEverything() {
+        affinityChanges.clear();
+        queue.addAll(workloads.placementKeys());
+        queue.addAll(cache.placements().keySet());
+    }
+
+    public void addAll(Collection<ResourceKey> placements) {
+        queue.addAll(placements);
+    }
+
+    /**
+ * Makes the next poll queue all placements that are short of capacity.
+ */
+    public void onCapacityFreed() {
+        capacityFreed = true;
+    }
+
+    /**
+ * Removes and returns up to {@code limit} placements that are not in flight.
+ */
+    public List<ResourceKey> poll(int limit) {
+        addAffectedByAffinity();
+        addWaitingForCapacity();
+        return queue.poll(
+                Math.max(0, limit), inFlight.keys(), new DecisionCostEstimator(cache, workloads)::estimate);
+    }
+
+/**
+ * Returns true if a queued placement can be polled now.
+ */
+    public boolean hasReady() {
+        return queue.hasReady(inFlight.keys());
+    }
+
+    public void remove(ResourceKey placement) {
+        queue.remove(placement);
+    }
+
+    /**
+ * Records whether the latest plan for a placement, committed or not, was limited by capacity.
+ */
+    public void onDecision(ResourceKey placement, Plan plan) {
+        capacityLimited.update(placement, plan);
+    }
+
+    /**
+ * Stops retrying a dropped placement when capacity is freed.
+ */
+    public void forget(ResourceKey placement) {
+        capacityLimited.remove(placement);
+    }
+
+    private void addWaitingForCapacity() {
+        if (capacityFreed) {
+            capacityFreed = false;
+            queue.addAll(cache.unplaced());
+            inFlight.forEach((key, placement) -> {
+                if (placement.status().unplaced() > 0) {
+                    queue.add(key);
+                }
+            });
+            queue.addAll(capacityLimited.placements());
+        }
+    }
+
+    private Optional<ResourceKey> placementProtectedBy(ResourceKey application) {
+        return cache.application(application)
+                .map(cached -> cached.spec().workload())
+                .map(target ->
+                        Placement.key(
+                                new WorkloadRef(
+                                        target.apiVersion(),
+                                        target.kind(),
+                                        application.namespace(),
+                                        target.name())));
+    }
+}

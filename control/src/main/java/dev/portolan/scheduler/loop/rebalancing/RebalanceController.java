@@ -1,0 +1,247 @@
+package dev.portolan.scheduler.loop.rebalancing;
+
+import dev.portolan.scheduler.loop.commit.PlacementRenderer;
+
+import dev.portolan.scheduler.loop.rebalancing.RebalanceStateMachine.Transition;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.rebalance.ReplicaMove;
+import dev.portolan.model.rebalance.Rebalance;
+import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The controller for {@link Rebalance} objects. On the leader, it polls them once per second and commits the next wave of moves. Like any scheduling decision, a move is checked against capacity at commit, recorded as an event, and added to the placement's history.
+ */
+public final class RebalanceController implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RebalanceController.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ResourceStore store;
+    private final PlanCommitter committer;
+    private final Leadership leadership;
+    private final EventSink events;
+    private final RebalancePreview planner;
+    private final InstantSource clock;
+    private final SkippedObjectReporter skipped;
+    private final Thread thread;
+
+    private RebalanceController(
+            ResourceStore store,
+            PlanCommitter committer,
+            Leadership leadership,
+            EventSink events,
+            RebalancePreview planner,
+            InstantSource clock) {
+        this.store = store;
+        this.committer = committer;
+        this.leadership = leadership;
+        this.events = events;
+        this.skipped =
+                new SkippedObjectReporter(
+                        events,
+                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+        this.planner = planner;
+        this.clock = clock;
+        this.thread = Thread.ofVirtual().name("rebalance").unstarted(this::run);
+    }
+
+    public static RebalanceController start(
+            ResourceStore store,
+            PlanCommitter committer,
+            Leadership leadership,
+            EventSink events,
+            RebalancePreview planner,
+            InstantSource clock) {
+        RebalanceController driver =
+                new RebalanceController(store, committer, leadership, events, planner, clock);
+        driver.thread.start();
+        return driver;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            if (!thread.join(CLOSE_TIMEOUT)) {
+                LOG.warn("event=rebalance_lingers");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(POLL_INTERVAL);
+                try {
+                    leadership.leaderTerm().ifPresent(this::reconcileAll);
+                } catch (StoreException e) {
+                    LOG.info("event=rebalance_later message=\"{}\"", e.getMessage());
+                } catch (RuntimeException e) {
+                    LOG.error("event=rebalance_failed", e);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void reconcileAll(Term term) {
+        for (StoredObject object :
+                store.list(ResourceType.REBALANCES, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+            try {
+                reconcile(object, term);
+            } catch (StoreException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                skipped.report(object, e);
+            }
+        }
+    }
+
+    private void reconcile(StoredObject object, Term term) {
+        Instant now = clock.instant();
+        Optional<Transition> transition =
+                RebalanceStateMachine.next(
+                        Rebalance.read(object.content()), this::findPlacement, planner::propose, now);
+        if (transition.isPresent() && tryWriteStatus(object, transition.get().status())) {
+            LOG.info(
+                    "event=rebalance name={} phase={} wave={} message=\"{}\"",
+                    object.key().name(),
+                    transition.get().status().phase(),
+                    transition.get().status().waves(),
+                    transition.get().status().message());
+            applyWave(transition.get().moves(), object.key().name(), term, now);
+        }
+    }
+
+    private Optional<Placement> findPlacement(String name) {
+        int slash = name.indexOf('/');
+        ResourceKey key =
+                new ResourceKey(
+                        ResourceType.PLACEMENTS,
+                        Namespace.of(name.substring(0, slash)),
+                        name.substring(slash + 1));
+        return store.get(key, ReadConsistency.LOCAL).map(object -> Placement.read(object.content()));
+    }
+
+    private boolean tryWriteStatus(StoredObject object, Rebalance.Status status) {
+        return store.write(
+                        Write.update(
+                                object.key(),
+                                object.content()
+                                        .edit(root -> root.set("status", Json.tree(status))),
+                                object.revision()))
+                instanceof WriteOutcome.Written;
+    }
+
+    private void applyWave(List<ReplicaMove> moves, String rebalanceName, Term term, Instant now) {
+        Map<ResourceKey, List<ReplicaMove>> byPlacement = new LinkedHashMap<>();
+        moves.forEach(move ->
+                byPlacement
+                        .computeIfAbsent(Placement.key(move.workload()), key -> new ArrayList<>())
+                        .add(move));
+        byPlacement.forEach((key, placementMoves) ->
+                store.get(key, ReadConsistency.LOCAL)
+                        .ifPresent(stored -> commitMoves(stored, placementMoves, rebalanceName, term, now)));
+    }
+
+    private void commitMoves(StoredObject stored, List<ReplicaMove> moves, String rebalanceName, Term term, Instant now) {
+        Placement placement = Placement.read(stored.content());
+        Map<ClusterName, Integer> shares = new TreeMap<>();
+        placement.spec().clusters().forEach(share -> shares.put(share.cluster(), share.replicas()));
+        StringBuilder reason = new StringBuilder("rebalance ").append(rebalanceName).append(":");
+        for (ReplicaMove move : moves) {
+            move.from().ifPresent(from -> shares.merge(from, -move.replicas(), Integer::sum));
+            shares.merge(move.to(), move.replicas(), Integer::sum);
+            reason.append(' ').append(move.replicas());
+            move.from().ifPresent(from -> reason.append(" from ").append(from));
+            reason.append(" to ").append(move.to()).append(',');
+        }
+        reason.setLength(reason.length() - 1);
+        if (shares.values().stream().anyMatch(replicas -> replicas < 0)) {
+            return; // The placement changed after the moves were proposed.
+        }
+        List<ClusterReplicas> clusters =
+                shares.entrySet().stream()
+                        .filter(entry -> entry.getValue() > 0)
+                        .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
+                        .toList();
+        findTemplate(placement)
+                .ifPresent(template -> {
+                    PlanCommitter.Outcome outcome =
+                            committer.commit(
+                                    new PlanCommitter.Commit(
+                                            stored.key(),
+                                            PlacementRenderer.moved(
+                                                            stored,
+                                                            clusters,
+                                                            reason.toString(),
+                                                            now)
+                                                    .content(),
+                                            Optional.of(stored.revision()),
+                                            template.key(),
+                                            template.revision(),
+                                            term));
+                    LOG.info(
+                            "event=moved placement={} reason=\"{}\" outcome={}",
+                            stored.key(),
+                            reason,
+                            outcome);
+                    if (outcome instanceof PlanCommitter.Committed) {
+                        events.record(
+                                template, EventSink.Severity.Normal, "Moved", reason.toString());
+                    }
+                });
+    }
+
+    private Optional<StoredObject> findTemplate(Placement placement) {
+        return store.types().stream()
+                .flatMap(type ->
+                        store
+                                .get(
+                                        new ResourceKey(
+                                                type,
+                                                placement.namespace(),
+                                                placement.spec().workload().name()),
+                                        ReadConsistency.LOCAL)
+                                .stream())
+                .filter(object ->
+                        object.content().kind().equals(placement.spec().workload().kind())
+                                && object.content()
+                                        .apiVersion()
+                                        .equals(placement.spec().workload().apiVersion()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.portolan.scheduler.loop.rebalancing;
+
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.control.state.FederationState;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.rebalance.RebalanceBudget;
+import dev.portolan.model.rebalance.MoveProposer;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.Workload;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Builds the input of the rebalancing algorithm from a snapshot of the store, and returns the proposed moves. Only movable workloads are offered. This excludes gangs, workloads with affinity relations, pinned volumes or a pending nomination, and those whose policy sets {@code avoidDisruption}.
+ */
+public final class RebalancePlanner implements RebalancePreview {
+    private final MoveProposer proposer;
+    private final Supplier<FederationState> stateSupplier;
+    private final InstantSource clock;
+
+    public RebalancePlanner(
+            MoveProposer proposer, Supplier<FederationState> stateSupplier, InstantSource clock) {
+        this.proposer = proposer;
+        this.stateSupplier = stateSupplier;
+        this.clock = clock;
+    }
+
+    @Override
+    public RebalanceProposal propose(RebalanceBudget budget) {
+        FederationState state = stateSupplier.get();
+        ChangeTracker changes = new ChangeTracker();
+        ClusterCache cache = new ClusterCache(changes);
+        cache.clear(state.revision());
+        WorkloadCache workloads = new WorkloadCache(cache, changes);
+        state.types()
+                .forEach(type ->
+                        state.list(type, Namespace.NONE)
+                                .forEach(object -> {
+                                    cache.put(object);
+                                    workloads.trackTemplate(object);
+                                }));
+        cache.placements().keySet().forEach(workloads::tryLoad);
+        SchedulingView view =
+                new SchedulingView(cache, workloads, new InFlightPlacements(changes), changes);
+        PolicyMatcher matcher = cache.matcher();
+        List<PlacementRequest> requests = new ArrayList<>();
+        for (ResourceKey key : cache.placements().keySet()) {
+            Optional<Workload> workload = workloads.get(key);
+            Optional<PlacementPolicy> policy =
+                    workloads.template(key).flatMap(template -> matcher.match(template.content()));
+            if (workload.isPresent()
+                    && policy.isPresent()
+                    && !cache.isSkipped(key)
+                    && cache.parseErrorOf(key).isEmpty()
+                    && isMovable(cache, workload.get(), policy.get())
+                    && view.hasNoAffinityRelations(workload.get(), policy.get())) {
+                requests.add(view.requestFor(workload.get(), policy.get()));
+            }
+        }
+        return proposer.propose(view.fleetView(), requests, budget, clock.instant());
+    }
+
+    private static boolean isMovable(ClusterCache cache, Workload workload, PlacementPolicy policy) {
+        return workload.gang().isEmpty()
+                && !workload.isPinnedToVolumes(policy)
+                && !policy.spec().replicas().avoidDisruption()
+                && cache.placement(Placement.key(workload.ref()))
+                        .filter(placement -> placement.status().nominated().isEmpty())
+                        .isPresent();
+    }
+}

@@ -1,0 +1,127 @@
+package dev.portolan.scheduler.loop.status;
+
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Maintains the status of placement policies: the {@code Accepted} condition and the number of selected objects. Updates are coalesced to at most one per second for each policy. Not thread-safe.
+ */
+public final class PolicyStatusReporter {
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+    static final String ACCEPTED = "Accepted";
+
+    private final Map<ResourceKey, ResourceKey> policyByPlacement = new HashMap<>();
+    private Optional<Instant> nextReportAt = Optional.empty();
+    private boolean dirty;
+
+    
+
+    /**
+ * Records the policy that now applies to a placement, or that none does.
+ */
+    public void recordMatch(ResourceKey placement, Optional<ResourceKey> policy, Instant now) {
+        policy.ifPresentOrElse(
+                key -> policyByPlacement.put(placement, key), () -> policyByPlacement.remove(placement));
+        scheduleReport(now);
+    }
+
+    /**
+ * Requests a report because a policy may have been added or changed.
+ */
+    public void markDirty() {
+        dirty = true;
+    }
+
+    public void scheduleReport(Instant now) {
+        if (nextReportAt.isEmpty()) {
+            nextReportAt = Optional.of(now.plus(INTERVAL));
+        }
+    }
+
+    public Optional<Instant> nextDeadline() {
+        return nextReportAt;
+    }
+
+    public List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
+        if (dirty) {
+            dirty = false;
+            scheduleReport(now);
+        }
+        if (nextReportAt.isEmpty() || nextReportAt.get().isAfter(now)) {
+            return List.of();
+        }
+        nextReportAt = Optional.empty();
+        Map<ResourceKey, Integer> counts = new HashMap<>();
+        policyByPlacement.values().forEach(policy -> counts.merge(policy, 1, Integer::sum));
+        List<SchedulingEffect> effects = new ArrayList<>();
+        for (StoredObject object : cache.all()) {
+            if (ClusterCache.isPolicy(object.key().type())) {
+                statusUpdate(
+                                object,
+                                counts.getOrDefault(object.key(), 0),
+                                Optional.ofNullable(cache.parseErrors().get(object.key())),
+                                now)
+                        .ifPresent(effects::add);
+            }
+        }
+        return effects;
+    }
+
+    /** Malformed conditions count as absent, and so are overwritten. */
+    private static List<Condition> conditions(StoredObject policy) {
+        try {
+            return policy.content().items("status", "conditions").stream()
+                    .filter(node -> node.hasNonNull("type") && node.hasNonNull("status"))
+                    .map(node -> Json.read(node, Condition.class))
+                    .toList();
+        } catch (DocumentException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<SchedulingEffect> statusUpdate(
+            StoredObject policy, int selectedCount, Optional<String> parseError, Instant now) {
+        List<Condition> before = conditions(policy);
+        Condition accepted =
+                Condition.of(
+                        ACCEPTED,
+                        parseError.isEmpty(),
+                        parseError.isEmpty()
+                                ? (selectedCount == 0 ? "SelectsNothing" : "InForce")
+                                : "Invalid",
+                        parseError.orElse(
+                                selectedCount == 0
+                                        ? "no object matches, or other policies take precedence for all matching objects"
+                                        : "applies to " + selectedCount + (selectedCount == 1 ? " object" : " objects")),
+                        now);
+        Document updated =
+                policy.content()
+                        .edit(root -> {
+                            ObjectNode status = root.withObject("/status");
+                            status.set("conditions", Json.array(accepted.mergeInto(before)));
+                            status.put("selected", selectedCount);
+                        });
+        return updated.at("status").equals(policy.content().at("status"))
+                ? Optional.empty()
+                : Optional.of(new SchedulingEffect.WriteStatus(policy.key(), updated, policy.revision()));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.portolan.scheduler.loop.status;
+
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Records one {@code NotSelected} warning event for each object that no policy selects. The warning waits for a grace period, because a policy, or a workload that depends on the object, may be applied just after it. Not thread-safe.
+ */
+public final class UnselectedObjectReporter {
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
+    public static final String REASON = "NotSelected";
+
+    private record PendingWarning(ResourceKey template, Instant dueAt) {}
+
+    private final Map<ResourceKey, PendingWarning> pending = new TreeMap<>();
+    private final Set<ResourceKey> warned = new HashSet<>();
+
+    public void add(ResourceKey placement, StoredObject template, Instant now) {
+        if (PlaceableObjects.shouldWarnIfUnselected(template.key()) && !warned.contains(placement)) {
+            pending.putIfAbsent(placement, new PendingWarning(template.key(), now.plus(GRACE_PERIOD)));
+        }
+    }
+
+    public void remove(ResourceKey placement) {
+        pending.remove(placement);
+        warned.remove(placement);
+    }
+
+    public void clear() {
+        pending.clear();
+        warned.clear();
+    }
+
+    public List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
+        List<Map.Entry<ResourceKey, PendingWarning>> due =
+                pending.entrySet().stream()
+                        .filter(entry -> !entry.getValue().dueAt().isAfter(now))
+                        .map(entry -> Map.entry(entry.getKey(), entry.getValue()))
+                        .toList();
+        if (due.isEmpty()) {
+            return List.of();
+        }
+        Set<ResourceKey> propagatedAsDependency =
+                cache.placements().values().stream()
+                        .flatMap(UnselectedObjectReporter::dependencies)
+                        .collect(Collectors.toSet());
+        List<SchedulingEffect> effects = new ArrayList<>();
+        for (Map.Entry<ResourceKey, PendingWarning> entry : due) {
+            pending.remove(entry.getKey());
+            ResourceKey template = entry.getValue().template();
+            if (!propagatedAsDependency.contains(template)) {
+                warned.add(entry.getKey());
+                cache.get(template)
+                        .map(object ->
+                                new SchedulingEffect.RecordEvent(
+                                        object,
+                                        Severity.Warning,
+                                        REASON,
+                                        message(object.content())))
+                        .ifPresent(effects::add);
+            }
+        }
+        return effects;
+    }
+
+    public Optional<Instant> nextDeadline() {
+        return pending.values().stream().map(PendingWarning::dueAt).min(Instant::compareTo);
+    }
+
+    public static String message(Document object) {
+        String namespacedOption =
+                object.namespace().isNone()
+                        ? ""
+                        : "a PlacementPolicy in namespace " + object.namespace() + " or ";
+        return "no policy selects this "
+                + object.kind()
+                + ", so it goes to no cluster: select it by "
+                + namespacedOption
+                + "a ClusterPlacementPolicy with apiVersion "
+                + object.apiVersion()
+                + ", kind "
+                + object.kind();
+    }
+
+    private static java.util.stream.Stream<ResourceKey> dependencies(Placement placement) {
+        return placement.spec().dependencies().stream()
+                .map(dependency -> dependency.key(placement.namespace()));
+    }
+}

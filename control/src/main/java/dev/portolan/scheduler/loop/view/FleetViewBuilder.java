@@ -1,0 +1,322 @@
+package dev.portolan.scheduler.loop.view;
+
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ReservedCapacity;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.FleetView;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.model.workload.Workload;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Maintains the {@link FleetView} that the scheduling algorithm reads: the member clusters, the capacity that stored and in-flight placements hold on them, and the locations of services. Updates are incremental, so each decision sees the previous one. Not thread-safe.
+ */
+final class FleetViewBuilder {
+    /**
+ * Sorted by name. All views share this instance until a member changes, which lets the scheduler reuse work.
+ */
+    private List<MemberCluster> members = List.of();
+
+    /**
+ * Parallel to {@code members}.
+ */
+    private List<ClusterTotals> memberTotals = List.of();
+
+    private final Map<ClusterName, ClusterTotals> totalsByCluster = new HashMap<>();
+    private final Map<ResourceKey, TrackedPlacement> placements = new HashMap<>();
+    private final Map<ServiceRef, Set<ResourceKey>> backendsByService = new HashMap<>();
+    private final Map<ServiceRef, Set<ResourceKey>> callersByService = new HashMap<>();
+    private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
+    private final WorkloadAffinityIndex affinityIndex;
+
+    /**
+ * The resources that placements hold on one cluster, which need not be a current member.
+ */
+    private static final class ClusterTotals {
+        private ReservedCapacity reserved = ReservedCapacity.NONE;
+
+        /**
+ * Usage beyond the reservations, by pods that are about to terminate.
+ */
+        private ResourceVector terminating = ResourceVector.ZERO;
+
+        ReservedCapacity reserved() {
+            return reserved;
+        }
+
+        void add(ResourceVector pending, ResourceVector total) {
+            reserved = new ReservedCapacity(reserved.pending().plus(pending), reserved.total().plus(total));
+        }
+
+        void addTerminating(ResourceVector used) {
+            terminating = terminating.plus(used);
+        }
+    }
+
+    private record TrackedPlacement(
+            Placement placement,
+            Optional<Workload> workload,
+            Map<ClusterName, ResourceVector> releasing) {}
+
+    /**
+ * Creates a builder without members or placements.
+ * @param affinityIndex an empty index, which this builder keeps up to date
+ */
+    FleetViewBuilder(WorkloadAffinityIndex affinityIndex) {
+        this.affinityIndex = affinityIndex;
+    }
+
+    /**
+ * Replaces all member clusters.
+ */
+    void setMembers(Collection<MemberCluster> reports) {
+        members =
+                List.copyOf(
+                        reports.stream()
+                                .sorted(Comparator.comparing(MemberCluster::name))
+                                .toList());
+        memberTotals = members.stream().map(member -> totalsOf(member.name())).toList();
+    }
+
+    /**
+ * Replaces the ready endpoint counts that members report. They locate services that no placement backs.
+ */
+    void setServices(Collection<MemberService> services) {
+        memberEndpoints.clear();
+        for (MemberService service : services) {
+            memberEndpoints
+                    .computeIfAbsent(
+                            new ServiceRef(service.namespace(), service.spec().service()),
+                            ref -> new TreeMap<>())
+                    .put(service.spec().cluster(), service.spec().readyEndpoints());
+        }
+    }
+
+    /**
+ * Adds a placement that is not tracked yet.
+ * @param replaced the stored placement, if {@code placement} is still in flight. Its reservations still count: the commit may be refused, and the state machine checks only a cluster's totals, so it would not notice an overcommitted node
+ */
+    void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
+        ResourceKey key = placement.key();
+        var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
+        placements.put(key, new TrackedPlacement(placement, workload, releasing));
+        addToTotals(placement, 1);
+        addReleasingToTotals(releasing, 1);
+        affinityIndex.put(placement);
+        workload.ifPresent(parsed -> {
+            parsed.serves().forEach(ref -> entriesFor(backendsByService, ref).add(key));
+            parsed.calls().forEach(ref -> entriesFor(callersByService, ref).add(key));
+        });
+    }
+
+    /**
+ * Removes a placement, if it is tracked.
+ */
+    void remove(ResourceKey key) {
+        TrackedPlacement removed = placements.remove(key);
+        if (removed == null) {
+            return;
+        }
+        addToTotals(removed.placement(), -1);
+        addReleasingToTotals(removed.releasing(), -1);
+        affinityIndex.remove(removed.placement());
+        removed.workload()
+                .ifPresent(parsed -> {
+                    parsed.serves().forEach(ref -> entriesFor(backendsByService, ref).remove(key));
+                    parsed.calls().forEach(ref -> entriesFor(callersByService, ref).remove(key));
+                });
+    }
+
+    private static Set<ResourceKey> entriesFor(Map<ServiceRef, Set<ResourceKey>> index, ServiceRef ref) {
+        return index.computeIfAbsent(ref, key -> new TreeSet<>());
+    }
+
+    /**
+ * Returns the view for scheduling one workload, limited to the services that it calls or backs.
+ */
+    FleetView viewFor(Workload workload, PlacementPolicy policy, Revision basedOn) {
+        ResourceKey key = Placement.key(workload.ref());
+        Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>();
+        workload.calls()
+                .forEach(ref -> services.put(ref, replicasByCluster(ref, backendsByService, Optional.of(key))));
+        workload.calls().stream()
+                .filter(ref -> backendsByService.getOrDefault(ref, Set.of()).isEmpty())
+                .forEach(ref -> services.put(ref, memberEndpoints.getOrDefault(ref, Map.of())));
+        Map<ServiceRef, Map<ClusterName, Integer>> callers = new TreeMap<>();
+        workload.serves()
+                .forEach(ref -> callers.put(ref, replicasByCluster(ref, callersByService, Optional.of(key))));
+        return new FleetView(
+                basedOn,
+                members,
+                memberTotals.stream().map(ClusterTotals::reserved).toList(),
+                services,
+                callers,
+                affinityIndex.relatedWorkloads(workload, policy));
+    }
+
+    /**
+ * Returns the view with all services, for rebalancing.
+ */
+    FleetView view(Revision basedOn) {
+        Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>(memberEndpoints);
+        backendsByService.keySet()
+                .forEach(ref -> services.put(ref, replicasByCluster(ref, backendsByService, Optional.empty())));
+        Map<ServiceRef, Map<ClusterName, Integer>> callers = new TreeMap<>();
+        callersByService.keySet().forEach(ref -> callers.put(ref, replicasByCluster(ref, callersByService, Optional.empty())));
+        return new FleetView(
+                basedOn,
+                members,
+                memberTotals.stream().map(ClusterTotals::reserved).toList(),
+                services,
+                callers,
+                List.of());
+    }
+
+    ReservedCapacity reservedOn(ClusterName cluster) {
+        return totalsOf(cluster).reserved();
+    }
+
+    /**
+ * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
+ */
+    Map<ClusterName, ResourceVector> terminatingExcept(ResourceKey excluded) {
+        Map<ClusterName, ResourceVector> terminating = new TreeMap<>();
+        totalsByCluster.forEach((cluster, totals) -> terminating.put(cluster, totals.terminating));
+        Optional.ofNullable(placements.get(excluded))
+                .ifPresent(tracked ->
+                        terminatingUsage(tracked.placement())
+                                .forEach((cluster, own) ->
+                                        terminating.merge(cluster, own, ResourceVector::minus)));
+        terminating.values().removeIf(ResourceVector.ZERO::equals);
+        return terminating;
+    }
+
+    /**
+ * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
+ */
+    boolean areDependenciesPlaced(Workload workload, PlacementPolicy policy) {
+        return workload.calls().stream().allMatch(this::hasReplicas)
+                && !affinityIndex.lacksAffinityTarget(workload, policy);
+    }
+
+    /**
+ * Returns true if a placement backs the service, or a member reports ready endpoints for it.
+ */
+    private boolean hasReplicas(ServiceRef service) {
+        return memberEndpoints.getOrDefault(service, Map.of()).values().stream()
+                        .anyMatch(count -> count > 0)
+                || backendsByService.getOrDefault(service, Set.of()).stream()
+                        .flatMap(key -> Stream.ofNullable(placements.get(key)))
+                        .anyMatch(tracked -> !tracked.placement().spec().clusters().isEmpty());
+    }
+
+    private Map<ClusterName, Integer> replicasByCluster(
+            ServiceRef service,
+            Map<ServiceRef, Set<ResourceKey>> index,
+            Optional<ResourceKey> except) {
+        Map<ClusterName, Integer> replicas = new TreeMap<>();
+        for (ResourceKey key : index.getOrDefault(service, Set.of())) {
+            TrackedPlacement tracked = placements.get(key);
+            if (tracked != null && !except.equals(Optional.of(key))) {
+                tracked.placement()
+                        .spec()
+                        .clusters()
+                        .forEach(share ->
+                                replicas.merge(share.cluster(), share.replicas(), Integer::sum));
+            }
+        }
+        return replicas;
+    }
+
+/**
+ * Updates the totals with a placement's reserved, observed and nominated resources.
+ * @param sign 1 to add them, -1 to subtract them
+ */
+    private void addToTotals(Placement placement, int sign) {
+        Map<ClusterName, ResourceVector> observed = new HashMap<>();
+        placement
+                .status()
+                .clusters()
+                .forEach(report -> observed.put(report.cluster(), report.observed()));
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            ResourceVector reserved = placement.spec().request().times(share.replicas());
+            ResourceVector used =
+                    Optional.ofNullable(observed.remove(share.cluster()))
+                            .orElse(ResourceVector.ZERO);
+            totalsOf(share.cluster())
+                    .add(excessOver(reserved, used).times(sign), reserved.max(used).times(sign));
+        }
+        for (ClusterReplicas share : placement.status().nominated()) {
+            ResourceVector nominated = placement.spec().request().times((long) sign * share.replicas());
+            totalsOf(share.cluster()).add(nominated, nominated);
+        }
+        observed.forEach(
+                (cluster, used) -> totalsOf(cluster).add(ResourceVector.ZERO, used.times(sign)));
+        terminatingUsage(placement).forEach((cluster, used) -> totalsOf(cluster).addTerminating(used.times(sign)));
+    }
+
+    private static Map<ClusterName, ResourceVector> terminatingUsage(Placement placement) {
+        Map<ClusterName, ResourceVector> terminating = new HashMap<>();
+        for (Placement.ClusterStatus report : placement.status().clusters()) {
+            ResourceVector reserved = placement.spec().reservedOn(report.cluster());
+            terminating.put(report.cluster(), excessOver(report.observed(), reserved));
+        }
+        return terminating;
+    }
+
+    /** Returns the stored reservations that the next decision neither keeps nor sees in use. */
+    private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
+        Map<ClusterName, ResourceVector> counted = terminatingUsage(next);
+        next.spec()
+                .clusters()
+                .forEach(share ->
+                        counted.merge(
+                                share.cluster(),
+                                next.spec().request().times(share.replicas()),
+                                ResourceVector::plus));
+        Map<ClusterName, ResourceVector> releasing = new HashMap<>();
+        for (ClusterReplicas share : stored.spec().clusters()) {
+            releasing.put(
+                    share.cluster(),
+                    excessOver(
+                            stored.spec().request().times(share.replicas()),
+                            counted.getOrDefault(share.cluster(), ResourceVector.ZERO)));
+        }
+        return releasing;
+    }
+
+    private void addReleasingToTotals(Map<ClusterName, ResourceVector> releasing, int sign) {
+        releasing.forEach((cluster, amount) -> {
+            ResourceVector signed = amount.times(sign);
+            totalsOf(cluster).add(signed, signed);
+            totalsOf(cluster).addTerminating(signed);
+        });
+    }
+
+    private ClusterTotals totalsOf(ClusterName cluster) {
+        return totalsByCluster.computeIfAbsent(cluster, name -> new ClusterTotals());
+    }
+
+    private static ResourceVector excessOver(ResourceVector amount, ResourceVector limit) {
+        return amount.minus(limit).max(ResourceVector.ZERO);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.portolan.scheduler.loop.view;
+
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
+import dev.portolan.scheduler.loop.cache.PluginResponseCache;
+import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
+import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+
+import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClaimLocations;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.VolumeAffinity;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts the policy to the workload's kind and volumes.
+ * @param quotas quota usage, including decisions in flight
+ */
+record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, PluginResponseCache pluginResponses, VolumeClaimIndex claims) {
+    PlacementRequest create(
+            Workload workload, PlacementPolicy policy, Map<ClusterName, ResourceVector> freedCapacity) {
+        ProtectedVolumeLocator volumes = cache.protectedVolumes();
+        PlacePermission permission = cache.permissions().permissionFor(policy, workload.ref());
+        Optional<Placement> current = startingPoint(workload, permission);
+        ClaimLocations locations =
+                new VolumeClaimLocator(workload, current, cache.members().values(), claims).locate();
+        return new PlacementRequest(
+                workload,
+                effectivePolicy(adjustForKind(policy, workload.ref()), workload, volumes),
+                current,
+                volumes.locate(
+                        workload.ref(),
+                        preferred ->
+                                isReady(preferred)
+                                        && permission.allows(preferred)
+                                        && !hasVolumes(current)
+                                        && locations.equals(ClaimLocations.NONE)),
+                quotas.limitsFor(workload),
+                policy.spec().plugins().isEmpty()
+                        ? List.of()
+                        : pluginResponses.get(Placement.key(workload.ref())),
+                freedCapacity,
+                locations,
+                permission);
+    }
+
+    /**
+ * Returns the placement to start from. Adoptable copies count only if the policy may use their clusters; otherwise adoption would keep replicas on a forbidden cluster.
+ */
+    private Optional<Placement> startingPoint(Workload workload, PlacePermission permission) {
+        return cache.startingPoint(workload)
+                .filter(start ->
+                        permission.everywhere()
+                                || start.spec().clusters().stream()
+                                        .allMatch(share -> permission.allows(share.cluster())))
+                .or(() -> cache.placement(Placement.key(workload.ref())));
+    }
+
+    private static boolean hasVolumes(Optional<Placement> current) {
+        return current.filter(placement -> !placement.replicasWithVolumes().isEmpty()).isPresent();
+    }
+
+    /**
+     * Replaces a division that the kind does not allow: a DaemonSet goes everywhere, a Job to one
+     * cluster.
+     */
+    private static PlacementPolicy adjustForKind(PlacementPolicy policy, WorkloadRef ref) {
+        ReplicaRule rule = policy.spec().replicas();
+        if (rule.mode() != ReplicaRule.Mode.Divide) {
+            return policy;
+        }
+        if (ref.isBatch()) {
+            return withReplicaRule(
+                    policy,
+                    new ReplicaRule(
+                            rule.mode(),
+                            rule.division(),
+                            rule.weights(),
+                            0,
+                            1,
+                            List.of(),
+                            rule.allOrNothing(),
+                            true));
+        }
+        return ref.kind().equals("DaemonSet") ? withReplicaRule(policy, ReplicaRule.DUPLICATE) : policy;
+    }
+
+    private boolean isReady(ClusterName name) {
+        return Optional.ofNullable(cache.members().get(name))
+                .map(MemberCluster::isReady)
+                .orElse(false);
+    }
+
+    /**
+ * Duplicates objects without pods to all eligible clusters, and restricts a writer of protected volumes to one cluster.
+ */
+    private static PlacementPolicy effectivePolicy(
+            PlacementPolicy policy, Workload workload, ProtectedVolumeLocator volumes) {
+        if (workload.request().pods() == 0) {
+            return withReplicaRule(policy, ReplicaRule.DUPLICATE);
+        }
+        return volumes.applicationFor(workload.ref())
+                .map(application -> adjustForProtection(policy, application))
+                .orElse(policy);
+    }
+
+    /**
+     * Pins the workload to its volumes until an agent confirms a primary, which it then follows.
+     */
+    private static PlacementPolicy adjustForProtection(
+            PlacementPolicy policy, ProtectedApplication application) {
+        var oneCluster =
+                new ReplicaRule(
+                        ReplicaRule.Mode.Divide, ReplicaRule.Division.Pack, List.of(), 0, 1);
+        VolumeAffinity affinity =
+                application.status().primary().isPresent()
+                        ? VolumeAffinity.None
+                        : VolumeAffinity.Required;
+        return new PlacementPolicy(
+                policy.namespace(), policy.name(), policy.spec().withReplicaRule(oneCluster, affinity));
+    }
+
+    private static PlacementPolicy withReplicaRule(PlacementPolicy policy, ReplicaRule rule) {
+        return new PlacementPolicy(policy.namespace(), policy.name(), policy.spec().withReplicaRule(rule));
+    }
+}

@@ -1,0 +1,184 @@
+package dev.portolan.scheduler.loop.view;
+
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.batch.BatchOptimizer;
+import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.FleetView;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.Workload;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The state that a scheduling decision depends on besides its own workload: member clusters, reservations, quotas, volume claims and affinity. An in-flight placement overrides the stored one. The indexes are refreshed lazily and incrementally, so a decision does not pay for unchanged placements. Not thread-safe.
+ */
+public final class SchedulingView {
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final InFlightPlacements inFlight;
+    private final ChangeTracker changes;
+    private WorkloadAffinityIndex affinityIndex;
+    private FleetViewBuilder fleet;
+    private QuotaUsageTracker quotas;
+    private VolumeClaimIndex claims = new VolumeClaimIndex();
+
+    /**
+ * Creates a view of the given caches.
+ * @param changes the tracker in which those caches record their changes
+ */
+    public SchedulingView(ClusterCache cache, WorkloadCache workloads, InFlightPlacements inFlight, ChangeTracker changes) {
+        this.cache = cache;
+        this.workloads = workloads;
+        this.inFlight = inFlight;
+        this.changes = changes;
+        this.affinityIndex = workloads.newAffinityIndex();
+        this.fleet = new FleetViewBuilder(affinityIndex);
+        this.quotas = new QuotaUsageTracker(cache);
+    }
+
+    /**
+ * Runs the scheduling algorithm for one workload, without reserving anything.
+ */
+    public Plan decide(PlacementDecider decider, Workload workload, PlacementPolicy policy, Instant now) {
+        return decide(decider, workload, policy, Map.of(), now);
+    }
+
+    /**
+ * Runs the scheduling algorithm as if preemption had freed some capacity.
+ * @param freedCapacity the resources to treat as free, by cluster
+ */
+    public Plan decide(
+            PlacementDecider decider,
+            Workload workload,
+            PlacementPolicy policy,
+            Map<ClusterName, ResourceVector> freedCapacity,
+            Instant now) {
+        refresh();
+        return decider.decide(
+                fleet.viewFor(workload, policy, cache.revision()),
+                new PlacementRequestFactory(cache, quotas, workloads.pluginResponses(), claims)
+                        .create(workload, policy, freedCapacity),
+                now);
+    }
+
+    /**
+ * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
+ */
+    public Map<ClusterName, ResourceVector> terminatingExcept(ResourceKey excluded) {
+        refresh();
+        return fleet.terminatingExcept(excluded);
+    }
+
+    /**
+ * Returns the view for rebalancing, which includes the backends and callers of all services.
+ */
+    public FleetView fleetView() {
+        refresh();
+        return fleet.view(cache.revision());
+    }
+
+    public PlacementRequest requestFor(Workload workload, PlacementPolicy policy) {
+        refresh();
+        return new PlacementRequestFactory(cache, quotas, workloads.pluginResponses(), claims)
+                .create(workload, policy, Map.of());
+    }
+
+    /**
+ * Returns true if a workload has no affinity terms, and no anti-affinity relates it to a placed workload.
+ */
+    public boolean hasNoAffinityRelations(Workload workload, PlacementPolicy policy) {
+        refresh();
+        return affinityIndex.relatedWorkloads(workload, policy).isEmpty()
+                && policy.spec().workloadAffinity().terms().findAny().isEmpty();
+    }
+
+    /**
+ * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
+ */
+    public boolean areDependenciesPlaced(Workload workload, PlacementPolicy policy) {
+        refresh();
+        return fleet.areDependenciesPlaced(workload, policy);
+    }
+
+    /**
+ * Returns true if more than half of a cluster's CPU or memory is in use or reserved.
+ */
+    public boolean isCrowded(ClusterName cluster) {
+        refresh();
+        MemberCluster member = cache.members().get(cluster);
+        return member != null && BatchOptimizer.isCrowded(member, fleet.reservedOn(cluster));
+    }
+
+    public WorkloadAffinityIndex affinityIndex() {
+        refresh();
+        return affinityIndex;
+    }
+
+    private void refresh() {
+        try {
+            applyChanges();
+        } catch (RuntimeException e) {
+            // The indexes may be partly updated. Force a rebuild, because the loop continues with
+            // other workloads.
+            changes.invalidateAll();
+            throw e;
+        }
+    }
+
+    private void applyChanges() {
+        if (changes.needsRebuild()) {
+            rebuild();
+            return;
+        }
+        if (changes.hasMemberChanges()) {
+            fleet.setMembers(cache.members().values());
+        }
+        if (changes.hasServiceChanges()) {
+            fleet.setServices(cache.services());
+        }
+        changes.drain().forEach(this::reindex);
+    }
+
+    private void rebuild() {
+        affinityIndex = workloads.newAffinityIndex();
+        fleet = new FleetViewBuilder(affinityIndex);
+        quotas = new QuotaUsageTracker(cache);
+        claims = new VolumeClaimIndex();
+        fleet.setMembers(cache.members().values());
+        fleet.setServices(cache.services());
+        var _ = changes.drain();
+        cache.placements().keySet().forEach(this::reindex);
+        inFlight.forEach((key, placement) -> reindex(key));
+    }
+
+    private void reindex(ResourceKey key) {
+        Optional<Placement> effective = inFlight.get(key).or(() -> cache.placement(key));
+        fleet.remove(key);
+        claims.remove(key);
+        effective.ifPresent(claims::add);
+        effective.ifPresentOrElse(
+                placement -> {
+                    fleet.put(
+                            placement,
+                            inFlight.contains(key) ? cache.placement(key) : Optional.empty(),
+                            workloads.get(key));
+                    quotas.put(placement);
+                },
+                () -> quotas.remove(key));
+    }
+}

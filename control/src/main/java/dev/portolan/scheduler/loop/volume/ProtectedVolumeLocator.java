@@ -1,0 +1,63 @@
+package dev.portolan.scheduler.loop.volume;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.VolumeLocation;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds the clusters that hold copies of a workload's replicated volumes, from the status of its ProtectedApplication. Pure.
+ * @param rpoByPolicy returns the recovery point objective of a ReplicationPolicy, given its name
+ */
+public record ProtectedVolumeLocator(Collection<ProtectedApplication> applications, Function<String, Duration> rpoByPolicy) {
+    public Optional<ProtectedApplication> applicationFor(WorkloadRef ref) {
+        return applications.stream()
+                .filter(application ->
+                        application.namespace().equals(ref.namespace())
+                                && application.spec().workload().kind().equals(ref.kind())
+                                && application.spec().workload().name().equals(ref.name()))
+                .findFirst();
+    }
+
+    /**
+ * Returns the copies with the primary first, or an empty list if there is no primary. Before any copy exists, a {@code usable} preferred member counts as the primary, because replication will start there.
+ */
+    public List<VolumeLocation> locate(WorkloadRef ref, Predicate<ClusterName> usable) {
+        Optional<ProtectedApplication> found = applicationFor(ref);
+        if (found.isEmpty()) {
+            return List.of();
+        }
+        ProtectedApplication application = found.get();
+        Duration targetRpo = rpoByPolicy.apply(application.spec().policyRef());
+        ProtectedApplication.Status status = application.status();
+        Optional<ClusterName> primary =
+                status.primary().isEmpty() && status.replicas().isEmpty()
+                        ? application.spec().preferredMember().filter(usable)
+                        : status.primary();
+        if (primary.isEmpty()) {
+            return List.of();
+        }
+        List<VolumeLocation> locations = new ArrayList<>();
+        locations.add(new VolumeLocation(primary.get(), true, Optional.of(Duration.ZERO), true, targetRpo));
+        for (ProtectedApplication.Replica replica : status.replicas()) {
+            if (!primary.equals(Optional.of(replica.member()))) {
+                locations.add(
+                        new VolumeLocation(
+                                replica.member(),
+                                false,
+                                replica.lagSeconds().map(Duration::ofSeconds),
+                                replica.verified(),
+                                targetRpo));
+            }
+        }
+        return locations;
+    }
+}

@@ -1,0 +1,260 @@
+package dev.portolan.scheduler.loop.whatif;
+
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.FederationState;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.WhatIf;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.workload.WorkloadRef;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Answers what-if queries with a {@link LoopSimulation} on a copy of this node's state. The loop settles, the hypotheses are applied, the loop settles again, and the difference between the placements is the result. A query costs as much as rescheduling every workload.
+ */
+public final class SimulatedWhatIf implements WhatIf {
+    /**
+ * Virtual time for the loop to settle. Longer than new placements wait for their dependencies.
+ */
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
+
+    private final PlacementDecider decider;
+    private final Supplier<FederationState> stateSupplier;
+    private final InstantSource clock;
+
+    public SimulatedWhatIf(
+            PlacementDecider decider, Supplier<FederationState> stateSupplier, InstantSource clock) {
+        this.decider = decider;
+        this.stateSupplier = stateSupplier;
+        this.clock = clock;
+    }
+
+    @Override
+    public Outcome simulate(List<Hypothesis> hypotheses) {
+        FederationState state = stateSupplier.get();
+        LoopSimulation simulation = new LoopSimulation(decider, state, clock.instant(), event -> {});
+        simulation.advanceTime(SETTLE_TIME);
+        Map<WorkloadRef, Placement> before = placements(simulation.state());
+        simulation.writeAll(
+                hypotheses.stream()
+                        .<Function<FederationState, List<Write>>>map(
+                                hypothesis -> current -> writesFor(hypothesis, current))
+                        .toList());
+        simulation.advanceTime(SETTLE_TIME);
+        Map<WorkloadRef, Placement> after = placements(simulation.state());
+        List<Change> changes = diff(before, after);
+        hypotheses.stream()
+                .flatMap(hypothesis -> changeIfUnselected(hypothesis, after).stream())
+                .forEach(changes::add);
+        return new Outcome(state.revision(), changes);
+    }
+
+    /**
+ * Reports a hypothetically applied workload as unplaced if no policy would select it.
+ */
+    private static Optional<Change> changeIfUnselected(
+            Hypothesis hypothesis, Map<WorkloadRef, Placement> placements) {
+        if (!(hypothesis instanceof ObjectApplied applied)
+                || !PlaceableObjects.shouldWarnIfUnselected(applied.key())
+                || !applied.object().has("spec", "template")) {
+            return Optional.empty();
+        }
+        WorkloadRef workload = WorkloadReader.ref(applied.object());
+        return placements.containsKey(workload)
+                ? Optional.empty()
+                : Optional.of(
+                        new Change(
+                                workload,
+                                List.of(),
+                                List.of(),
+                                applied.object().at("spec", "replicas").asInt(1),
+                                UnselectedObjectReporter.message(applied.object())));
+    }
+
+    private static SortedMap<WorkloadRef, Placement> placements(FederationState state) {
+        TreeMap<WorkloadRef, Placement> placements = new TreeMap<>();
+        for (StoredObject object : state.list(ResourceType.PLACEMENTS, Namespace.NONE)) {
+            Placement placement = Placement.read(object.content());
+            placements.put(placement.workload(), placement);
+        }
+        return placements;
+    }
+
+    private static List<Change> diff(
+            Map<WorkloadRef, Placement> before, Map<WorkloadRef, Placement> after) {
+        List<Change> changes = new ArrayList<>();
+        after.forEach((workload, placement) -> {
+            Optional<Placement> previous = Optional.ofNullable(before.get(workload));
+            Placement.Status status = placement.status();
+            boolean isSame =
+                    previous.filter(old ->
+                                    old.spec().clusters().equals(placement.spec().clusters())
+                                            && old.status().unplaced() == status.unplaced())
+                            .isPresent();
+            if (!isSame) {
+                changes.add(
+                        new Change(
+                                workload,
+                                previous.map(old -> old.spec().clusters()).orElse(List.of()),
+                                placement.spec().clusters(),
+                                status.unplaced(),
+                                status.reason()));
+            }
+        });
+        return changes;
+    }
+
+    private static List<Write> writesFor(Hypothesis hypothesis, FederationState state) {
+        return switch (hypothesis) {
+            case ClusterLost lost -> simulateLoss(lost.cluster(), state);
+            case ClusterDrained drained ->
+                    List.of(
+                            edit(
+                                    requireMember(drained.cluster(), state),
+                                    root ->
+                                            root.withObject("/spec")
+                                                    .withArray("taints")
+                                                    .add(
+                                                            Json.tree(
+                                                                    new Taint(
+                                                                            Taint.DRAINED,
+                                                                            "",
+                                                                            Taint.Effect
+                                                                                    .NoExecute)))));
+            case ClusterJoined joined -> {
+                MemberCluster member = MemberCluster.read(joined.member());
+                ResourceKey key = MemberCluster.key(member.name());
+                if (state.get(key).isPresent()) {
+                    throw new IllegalArgumentException("member cluster " + member.name() + " already exists");
+                }
+                yield List.of(Write.create(key, joined.member()));
+            }
+            case ObjectApplied applied ->
+                    List.of(
+                            state.get(applied.key()).isPresent()
+                                    ? new Write.Update(
+                                            applied.key(), applied.object(), Optional.empty())
+                                    : Write.create(applied.key(), applied.object()));
+            case WorkloadScaled scaled ->
+                    List.of(
+                            edit(
+                                    requireTemplate(scaled.workload(), state),
+                                    root ->
+                                            root.withObject("/spec")
+                                                    .put("replicas", scaled.replicas())));
+        };
+    }
+
+/**
+ * Returns the writes that mark a cluster as long unreachable, and fail its protected applications over to the ready copy with the least lag.
+ */
+    private static List<Write> simulateLoss(ClusterName cluster, FederationState state) {
+        List<Write> writes = new ArrayList<>();
+        Condition unreachable =
+                new Condition(
+                        MemberCluster.READY, "Unknown", "WhatIf", "simulated loss of the cluster", Instant.EPOCH);
+        StoredObject member = requireMember(cluster, state);
+        List<Condition> conditions = List.of(unreachable);
+        writes.add(
+                edit(
+                        member,
+                        root ->
+                                root.withObject("/status")
+                                        .set("conditions", Json.array(conditions))));
+        for (StoredObject object :
+                state.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)) {
+            ProtectedApplication.Status status =
+                    ProtectedApplication.read(object.content()).status();
+            if (status.primary().equals(Optional.of(cluster))) {
+                status.replicas().stream()
+                        .filter(replica ->
+                                !replica.member().equals(cluster)
+                                        && isReady(replica.member(), state))
+                        .min(
+                                Comparator.comparing(
+                                        replica -> replica.lagSeconds().orElse(Long.MAX_VALUE)))
+                        .ifPresent(freshest ->
+                                writes.add(
+                                        edit(
+                                                object,
+                                                root ->
+                                                        root.withObject("/status")
+                                                                .put(
+                                                                        "primary",
+                                                                        freshest.member().value()))));
+            }
+        }
+        return writes;
+    }
+
+    /**
+ * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not ready.
+ */
+    private static boolean isReady(ClusterName cluster, FederationState state) {
+        return state.get(MemberCluster.key(cluster))
+                .filter(object -> MemberCluster.read(object.content()).isReady())
+                .isPresent();
+    }
+
+    private static StoredObject requireMember(ClusterName cluster, FederationState state) {
+        return state.get(MemberCluster.key(cluster))
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "there is no member "
+                                        + cluster
+                                        + "; there are "
+                                        + state
+                                                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
+                                                .stream()
+                                                .map(object -> object.key().name())
+                                                .toList()));
+    }
+
+    /**
+ * Finds a workload's template. All resource types are searched, because the reference has only a kind.
+ */
+    private static StoredObject requireTemplate(WorkloadRef workload, FederationState state) {
+        return state.types().stream()
+                .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))
+                .filter(PlaceableObjects::canBePlaced)
+                .flatMap(key -> state.get(key).stream())
+                .filter(object -> object.content().kind().equalsIgnoreCase(workload.kind()))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                workload + " not found in namespace " + workload.namespace()));
+    }
+
+    private static Write edit(StoredObject object, Consumer<ObjectNode> change) {
+        return Write.update(object.key(), object.content().edit(change), object.revision());
+    }
+}

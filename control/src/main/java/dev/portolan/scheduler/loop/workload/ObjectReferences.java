@@ -1,0 +1,150 @@
+package dev.portolan.scheduler.loop.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds the objects that a manifest names in its own namespace, directly or through other objects.
+ * The fields are those of Kubernetes 1.34. Cluster-scoped objects are left out, because a
+ * namespaced policy must not act outside its namespace. Pure.
+ */
+final class ObjectReferences {
+    /**
+     * The fields that name objects of one type. Each {@code *} stands for all children of a node.
+     */
+    private record ReferencePaths(ResourceType type, List<List<String>> paths) {
+        static ReferencePaths of(ResourceType type, String... paths) {
+            return new ReferencePaths(
+                    type, Stream.of(paths).map(path -> List.of(path.split("/", -1))).toList());
+        }
+    }
+
+    static final String DEFAULT_ACCOUNT = "default";
+
+    private static final ReferencePaths CLAIM_REFERENCES =
+            ReferencePaths.of(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");
+
+    /** The two leading wildcards cover containers, init containers and ephemeral containers. */
+    private static final List<ReferencePaths> POD_REFERENCES =
+            List.of(
+                    CLAIM_REFERENCES,
+                    ReferencePaths.of(
+                            ResourceType.CONFIG_MAPS,
+                            "*/*/env/*/valueFrom/configMapKeyRef/name",
+                            "*/*/envFrom/*/configMapRef/name",
+                            "volumes/*/configMap/name",
+                            "volumes/*/projected/sources/*/configMap/name"),
+                    ReferencePaths.of(
+                            ResourceType.SECRETS,
+                            "*/*/env/*/valueFrom/secretKeyRef/name",
+                            "*/*/envFrom/*/secretRef/name",
+                            "imagePullSecrets/*/name",
+                            "volumes/*/*/secretName",
+                            "volumes/*/*/secretRef/name",
+                            "volumes/*/csi/nodePublishSecretRef/name",
+                            "volumes/*/projected/sources/*/secret/name"),
+                    ReferencePaths.of(
+                            ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
+                    ReferencePaths.of(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
+                    ReferencePaths.of(
+                            new ResourceType("resource.k8s.io", "resourceclaims"),
+                            "resourceClaims/*/resourceClaimName"),
+                    ReferencePaths.of(
+                            new ResourceType("resource.k8s.io", "resourceclaimtemplates"),
+                            "resourceClaims/*/resourceClaimTemplateName"));
+
+    private static final Map<String, List<ReferencePaths>> REFERENCES_BY_KIND =
+            Map.of(
+                    "ServiceAccount",
+                            List.of(
+                                    ReferencePaths.of(
+                                            ResourceType.SECRETS,
+                                            "secrets/*/name",
+                                            "imagePullSecrets/*/name")),
+                    "Ingress",
+                            List.of(
+                                    ReferencePaths.of(ResourceType.SECRETS, "spec/tls/*/secretName"),
+                                    ReferencePaths.of(
+                                            ResourceType.SERVICES,
+                                            "spec/defaultBackend/service/name",
+                                            "spec/rules/*/http/paths/*/backend/service/name")));
+
+    private ObjectReferences() {}
+
+    /**
+     * Returns the referenced keys, whether or not the objects exist yet. The ServiceAccount {@code
+     * default} counts only if it exists, since every member has its own.
+     */
+    static SortedSet<ResourceKey> of(
+            Document object, Function<ResourceKey, Optional<Document>> objects) {
+        Namespace namespace = object.namespace();
+        SortedSet<ResourceKey> keys = kindSpecificReferences(object);
+        if (PodTemplate.existsIn(object)) {
+            keys.addAll(find(POD_REFERENCES, PodTemplate.of(object).spec(), namespace));
+            var fallback =
+                    new ResourceKey(ResourceType.SERVICE_ACCOUNTS, namespace, DEFAULT_ACCOUNT);
+            ResourceKey account =
+                    keys.stream()
+                            .filter(key -> key.type().equals(fallback.type()))
+                            .findFirst()
+                            .orElse(fallback);
+            keys.remove(fallback);
+            objects.apply(account)
+                    .ifPresent(serviceAccount -> {
+                        keys.add(account);
+                        keys.addAll(kindSpecificReferences(serviceAccount));
+                    });
+        }
+        return keys;
+    }
+
+    /** Returns the claims that the pods mount. */
+    static SortedSet<ResourceKey> claims(PodTemplate pods, Namespace namespace) {
+        return find(List.of(CLAIM_REFERENCES), pods.spec(), namespace);
+    }
+
+    private static SortedSet<ResourceKey> kindSpecificReferences(Document object) {
+        return find(
+                REFERENCES_BY_KIND.getOrDefault(object.kind(), List.of()), object.node(), object.namespace());
+    }
+
+    private static SortedSet<ResourceKey> find(
+            List<ReferencePaths> table, JsonNode root, Namespace namespace) {
+        SortedSet<ResourceKey> keys = new TreeSet<>();
+        for (ReferencePaths references : table) {
+            for (List<String> path : references.paths()) {
+                walk(
+                        root,
+                        path,
+                        0,
+                        name -> keys.add(new ResourceKey(references.type(), namespace, name)));
+            }
+        }
+        return keys;
+    }
+
+    private static void walk(JsonNode node, List<String> path, int depth, Consumer<String> names) {
+        if (depth == path.size()) {
+            if (node.isTextual() && !node.asText().isEmpty()) {
+                names.accept(node.asText());
+            }
+        } else if (path.get(depth).equals("*")) {
+            node.forEach(child -> walk(child, path, depth + 1, names));
+        } else if (node.has(path.get(depth))) {
+            walk(node.get(path.get(depth)), path, depth + 1, names);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.portolan.scheduler.loop.workload;
+
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Set;
+
+/**
+ * Defines which stored objects a policy can propagate to member clusters, and which of those get a warning if no policy selects them.
+ */
+public final class PlaceableObjects {
+    private static final Set<String> EXCLUDED_GROUPS =
+            Set.of(
+                    ResourceType.PORTOLAN_GROUP,
+                    ResourceType.MCS_GROUP,
+                    "coordination.k8s.io",
+                    "events.k8s.io");
+    private static final Set<ResourceType> EXCLUDED_TYPES =
+            Set.of(
+                    ResourceType.PODS,
+                    ResourceType.NODES,
+                    ResourceType.EVENTS,
+                    ResourceType.ENDPOINT_SLICES);
+
+    /**
+ * API groups whose objects also take effect in the control cluster. They are useful without a policy, so they get no warning.
+ */
+    private static final Set<String> CONTROL_PLANE_GROUPS =
+            Set.of(
+                    "rbac.authorization.k8s.io",
+                    "admissionregistration.k8s.io",
+                    "apiextensions.k8s.io",
+                    "apiregistration.k8s.io");
+
+    private static final Set<ResourceType> CONTROL_PLANE_TYPES =
+            Set.of(ResourceType.NAMESPACES, ResourceType.SERVICE_ACCOUNTS);
+
+    private static final ResourceKey SYSTEM_NAMESPACE_KEY =
+            ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
+
+    private PlaceableObjects() {}
+
+    public static boolean canBePlaced(ResourceKey key) {
+        return !EXCLUDED_GROUPS.contains(key.type().group())
+                && !EXCLUDED_TYPES.contains(key.type())
+                && !key.namespace().equals(Namespace.SYSTEM)
+                && !key.equals(SYSTEM_NAMESPACE_KEY);
+    }
+
+    public static boolean shouldWarnIfUnselected(ResourceKey key) {
+        return canBePlaced(key)
+                && !CONTROL_PLANE_GROUPS.contains(key.type().group())
+                && !CONTROL_PLANE_TYPES.contains(key.type());
+    }
+}

@@ -1,0 +1,228 @@
+package dev.portolan.scheduler.loop.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.NodeConstraints;
+import dev.portolan.model.workload.Priority;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.model.workload.VolumeRequirement;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.model.workload.WorkloadGang;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Parses a manifest into a {@link Workload}: its replicas, resource requests, volumes, priority and dependencies. Pure.
+ * @param services lists the Services of a namespace
+ * @param objects looks up a referenced object
+ * @param priorityClasses lists the PriorityClasses of the control cluster
+ */
+public record WorkloadReader(
+        Function<Namespace, Collection<Document>> services,
+        Function<ResourceKey, Optional<Document>> objects,
+        Supplier<Collection<Document>> priorityClasses) {
+
+    /**
+ * Returns true if the object runs pods. Other objects are propagated to every eligible cluster.
+ */
+    static boolean isWorkload(Document object) {
+        return PodTemplate.existsIn(object);
+    }
+
+    /** Returns true for a Service of the workload, and for the default ServiceAccount. */
+    public static boolean mayUseImplicitly(Document workload, StoredObject object) {
+        ResourceKey key = object.key();
+        if (key.type().equals(ResourceType.SERVICES)) {
+            return key.name().equals(workload.text("spec", "serviceName"))
+                    || selects(object.content(), PodTemplate.of(workload).labels());
+        }
+        return key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                && key.name().equals(ObjectReferences.DEFAULT_ACCOUNT);
+    }
+
+    public static WorkloadRef ref(Document object) {
+        return new WorkloadRef(
+                object.apiVersion(), object.kind(), object.namespace(), object.name());
+    }
+
+    /**
+ * Parses a manifest. An object without pods gets zero replicas and no requests.
+ * @throws DocumentException if a field is invalid or exceeds a limit
+ */
+    public Workload read(Document object) {
+        boolean hasPods = isWorkload(object);
+        PodTemplate pods = PodTemplate.of(object);
+        WorkloadLimits.checkSelectorSizes(object, pods);
+        List<Document> ownServices = hasPods ? selectingServices(object, pods) : List.of();
+        var workload =
+                new Workload(
+                        ref(object),
+                        object.labels(),
+                        hasPods ? replicas(object) : 0,
+                        hasPods ? pods.request() : ResourceVector.ZERO,
+                        NodeConstraints.of(pods.spec()),
+                        Set.of(object.apiVersion() + "/" + object.kind()),
+                        hasPods ? volumes(object, pods) : List.of(),
+                        calledServices(object),
+                        ownServices.stream()
+                                .map(service -> new ServiceRef(service.namespace(), service.name()))
+                                .sorted()
+                                .toList(),
+                        dependencies(object, ownServices),
+                        hasPods ? priority(pods.priorityClass()) : Priority.NORMAL,
+                        hasPods ? gang(object.annotations()) : Optional.empty());
+        return WorkloadLimits.checkCounts(workload);
+    }
+
+    private static Optional<WorkloadGang> gang(Map<String, String> annotations) {
+        String name = annotations.getOrDefault(WorkloadGang.NAME_ANNOTATION, "");
+        String size = annotations.getOrDefault(WorkloadGang.SIZE_ANNOTATION, "0");
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!size.matches("\\d{1,4}")) {
+            throw new DocumentException(
+                    "metadata.annotations[" + WorkloadGang.SIZE_ANNOTATION + "]",
+                    "must be the number of workloads in the gang, not " + size);
+        }
+        return Optional.of(new WorkloadGang(name, Integer.parseInt(size)));
+    }
+
+    /**
+ * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is ignored.
+ */
+    private Priority priority(String className) {
+        for (Document priorityClass : priorityClasses.get()) {
+            if (className.isEmpty()
+                    ? priorityClass.at("globalDefault").asBoolean()
+                    : priorityClass.name().equals(className)) {
+                return new Priority(
+                        priorityClass.at("value").asInt(), !priorityClass.text("preemptionPolicy").equals("Never"));
+            }
+        }
+        return Priority.builtIn(className);
+    }
+
+    private static int replicas(Document object) {
+        JsonNode count =
+                switch (object.kind()) {
+                    case "Job" -> parallelism(object.at("spec"));
+                    case "CronJob" -> parallelism(object.at("spec", "jobTemplate", "spec"));
+                    case "DaemonSet" -> object.at("spec", "none");
+                    default -> object.at("spec", "replicas");
+                };
+        if (count.isMissingNode() || count.isNull()) {
+            return 1;
+        }
+        if (!count.canConvertToInt() || count.asInt() < 0) {
+            throw new DocumentException(
+                    "spec.replicas", "must be a whole number of 0 or more, not " + count);
+        }
+        return count.asInt();
+    }
+
+    /** A Job never runs more pods at once than it has completions. */
+    private static JsonNode parallelism(JsonNode job) {
+        int completions = job.path("completions").asInt();
+        return job.path(
+                completions > 0 && completions < job.path("parallelism").asInt()
+                        ? "completions"
+                        : "parallelism");
+    }
+
+    private List<Document> selectingServices(Document object, PodTemplate pods) {
+        Map<String, String> labels = pods.labels();
+        String governingService = object.text("spec", "serviceName");
+        return services.apply(object.namespace()).stream()
+                .filter(service -> selects(service, labels) || service.name().equals(governingService))
+                .toList();
+    }
+
+    private static boolean selects(Document service, Map<String, String> labels) {
+        // Runs for each pair of Service and workload, so it stops at the first difference and
+        // copies nothing.
+        boolean selects = false;
+        for (Map.Entry<String, JsonNode> term : service.at("spec", "selector").properties()) {
+            if (!term.getValue().isNull()) {
+                if (!term.getValue().asText().equals(labels.get(term.getKey()))) {
+                    return false;
+                }
+                selects = true;
+            }
+        }
+        return selects;
+    }
+
+    private List<VolumeRequirement> volumes(Document object, PodTemplate pods) {
+        List<VolumeRequirement> requirements = new ArrayList<>();
+        for (JsonNode template : object.items("spec", "volumeClaimTemplates")) {
+            String name =
+                    template.path("metadata").path("name").asText()
+                            + "-"
+                            + object.name()
+                            + "-"
+                            + Math.max(0, object.at("spec", "ordinals", "start").asInt());
+            requirements.add(volumeRequirement(name, template));
+        }
+        for (ResourceKey key : ObjectReferences.claims(pods, object.namespace())) {
+            objects.apply(key).ifPresent(claim -> requirements.add(volumeRequirement(claim.name(), claim.node())));
+        }
+        return requirements;
+    }
+
+    private static VolumeRequirement volumeRequirement(String name, JsonNode claim) {
+        String size =
+                claim.path("spec").path("resources").path("requests").path("storage").asText("0");
+        try {
+            return new VolumeRequirement(
+                    name, VolumeRequirement.storageClass(claim).orElse(""), Bytes.parse(size));
+        } catch (IllegalArgumentException e) {
+            throw new DocumentException(
+                    "claim " + name + ": storage", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<ServiceRef> calledServices(Document object) {
+        List<ServiceRef> calls = new ArrayList<>();
+        for (String entry :
+                object.annotations().getOrDefault(Workload.CALLS_ANNOTATION, "").split(",", -1)) {
+            String name = entry.strip();
+            int slash = name.indexOf('/');
+            if (!name.isEmpty()) {
+                calls.add(
+                        slash < 0
+                                ? new ServiceRef(object.namespace(), name)
+                                : new ServiceRef(
+                                        Namespace.of(name.substring(0, slash)),
+                                        name.substring(slash + 1)));
+            }
+        }
+        return calls;
+    }
+
+    private List<ResourceKey> dependencies(Document object, List<Document> ownServices) {
+        SortedSet<ResourceKey> keys = ObjectReferences.of(object, objects);
+        ownServices.forEach(service ->
+                keys.add(
+                        new ResourceKey(
+                                ResourceType.SERVICES, service.namespace(), service.name())));
+        return List.copyOf(keys);
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * Tests of the scheduling loop. Most run it against the real state machine in virtual time, through {@code SchedulingLoopHarness}.
- */
-@NullMarked
-package dev.portolan.control.placement;
-
-import org.jspecify.annotations.NullMarked;

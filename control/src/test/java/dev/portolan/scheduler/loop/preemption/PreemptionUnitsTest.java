@@ -1,0 +1,45 @@
+package dev.portolan.scheduler.loop.preemption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class PreemptionUnitsTest {
+    @Test
+    void aJobIsPreemptedWholeOrNotAtAll() {
+        assertThat(sizes(template("batch/v1", "Job"), 4)).containsExactly(4);
+        assertThat(sizes(template("batch/v1", "Job"), 3)).isEmpty();
+    }
+
+    @Test
+    void aStatefulSetIsPreemptedOnlyIfItsClaimsSurvive() {
+        Document retaining = template("apps/v1", "StatefulSet");
+        Document deleting =
+                retaining.edit(root ->
+                        root.withObject("/spec/persistentVolumeClaimRetentionPolicy")
+                                .put("whenScaled", "Delete"));
+        assertThat(sizes(retaining, 3)).containsExactly(1, 1, 1);
+        assertThat(sizes(deleting, 3)).isEmpty();
+    }
+
+    private static Document template(String apiVersion, String kind) {
+        return Document.empty()
+                .edit(root -> {
+                    root.put("apiVersion", apiVersion).put("kind", kind);
+                    root.withObject("/metadata").put("namespace", "shop").put("name", "victim");
+                });
+    }
+
+    private static List<Integer> sizes(Document template, int budget) {
+        var shares = List.of(new ClusterReplicas(new ClusterName("fra"), 4));
+        return PreemptionUnits.of(template, shares, budget).stream()
+                .map(ClusterReplicas::replicas)
+                .toList();
+    }
+}

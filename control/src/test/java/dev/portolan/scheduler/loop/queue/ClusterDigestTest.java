@@ -1,0 +1,35 @@
+package dev.portolan.scheduler.loop.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.fixture.MemberClusterFixture;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+class ClusterDigestTest {
+    private static final ClusterDigest EMPTY = digest(cluster(8_000));
+    private static final ClusterDigest FULL = digest(cluster(100));
+
+    @Test
+    void shrinkingFreeCapacityDoesNotTriggerRescheduling() {
+        assertThat(FULL).isNotEqualTo(EMPTY);
+        assertThat(FULL.isSameOrFullerThan(EMPTY)).isTrue();
+    }
+
+    @Test
+    void freedCapacityOrAnotherChangeTriggersRescheduling() {
+        assertThat(EMPTY.isSameOrFullerThan(FULL)).isFalse();
+        assertThat(digest(cluster(100).withLabel("tier", "edge")).isSameOrFullerThan(EMPTY))
+                .isFalse();
+    }
+
+    private static MemberClusterFixture cluster(long freeMillicores) {
+        return MemberClusterFixture.aCluster("fra").withFreeCpu(1, 8, freeMillicores);
+    }
+
+    private static ClusterDigest digest(MemberClusterFixture cluster) {
+        return ClusterDigest.of(cluster.build(), Optional.empty());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.portolan.scheduler.loop.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.Optional;
+
+class ObjectReferencesTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'volumes': [{'csi': {'nodePublishSecretRef': {'name': 'a'}}}]             | secrets a
+                    'volumes': [{'azureFile': {'secretName': 'a'}}]                           | secrets a
+                    'volumes': [{'iscsi': {'secretRef': {'name': 'a'}}}]                      | secrets a
+                    'volumes': [{'projected': {'sources': [{'configMap': {'name': 'a'}}]}}]   | configmaps a
+                    'volumes': [{'persistentVolumeClaim': {'claimName': 'a'}}]                | persistentvolumeclaims a
+                    'initContainers': [{'envFrom': [{'secretRef': {'name': 'a'}}]}]           | secrets a
+                    'containers': [{'env': [{'valueFrom': {'secretKeyRef': {'name': 'a'}}}]}] | secrets a
+                    'resourceClaims': [{'resourceClaimName': 'a'}]                            | resourceclaims.resource.k8s.io a
+                    'serviceAccount': 'a'                                                     | serviceaccounts a
+                    'serviceAccountName': 'default', 'imagePullSecrets': [{'name': 'a'}]      | secrets a
+                    """)
+    void findsObjectsReferencedByPodSpec(String podSpec, String expected) {
+        assertThat(ObjectReferences.of(job(podSpec), _ -> Optional.empty()))
+                .map(Object::toString)
+                .containsExactly(expected);
+    }
+
+    @Test
+    void followsTheDefaultServiceAccountToItsSecrets() {
+        Document account = json("{'kind': 'ServiceAccount', 'imagePullSecrets': [{'name': 'a'}]}");
+        assertThat(ObjectReferences.of(job(""), _ -> Optional.of(account)))
+                .map(Object::toString)
+                .containsExactly("secrets a", "serviceaccounts default");
+    }
+
+    @Test
+    void findsTheCertificateOfAnIngress() {
+        Document ingress = json("{'kind': 'Ingress', 'spec': {'tls': [{'secretName': 'a'}]}}");
+        assertThat(ObjectReferences.of(ingress, _ -> Optional.empty()))
+                .map(Object::toString)
+                .containsExactly("secrets a");
+    }
+
+    private static Document job(String podSpec) {
+        return json(
+                "{'apiVersion': 'batch/v1', 'kind': 'Job', 'spec': {'template': {'spec': {%s}}}}"
+                        .formatted(podSpec));
+    }
+
+    private static Document json(String text) {
+        return Document.parse(text.replace('\'', '"'));
+    }
+}

@@ -1,0 +1,59 @@
+package dev.portolan.daemon.node;
+
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.admission.BuiltInAdmissionChecks;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
+import dev.portolan.discovery.names.GlobalNamesBuilder;
+import dev.portolan.discovery.names.NameRefusal;
+import dev.portolan.dns.names.GlobalNameValidator;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An admission check that rejects a GlobalName or DNSEndpoint unless the DNS servers would serve all its records.
+ */
+record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionCheck {
+    /**
+ * Returns all admission checks of a control node, in execution order.
+ */
+    static List<AdmissionCheck> afterBuiltIns(KindRegistry kinds, ResourceStore store) {
+        List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
+        admissions.add(new DnsNameAdmission(new GlobalNameValidator(store)));
+        admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(store)));
+        return List.copyOf(admissions);
+    }
+
+    @Override
+    public AdmissionCheck.Review review(AdmissionCheck.Input input) {
+        Document object = input.object();
+        // Skip an unchanged spec: an object that no longer owns its DNS names must still be able to
+        // drop a finalizer or change a label.
+        if (!GlobalNamesBuilder.CLAIM_TYPES.contains(input.kind().type())
+                || input.oldObject()
+                        .filter(old -> old.at("spec").equals(object.at("spec")))
+                        .isPresent()) {
+            return AdmissionCheck.Review.ALLOWED;
+        }
+        var key = new ResourceKey(input.kind().type(), object.namespace(), object.name());
+        try {
+            return new AdmissionCheck.Review(
+                    nameReview.validate(key, object).stream().map(DnsNameAdmission::toCause).toList(),
+                    List.of());
+        } catch (DocumentException e) {
+            return AdmissionCheck.Review.ALLOWED; // A built-in check reports the malformed field.
+        }
+    }
+
+    private static StatusCause toCause(NameRefusal refusal) {
+        return refusal.reason() == NameRefusal.Reason.Invalid
+                ? StatusCause.invalid(refusal.field(), refusal.message())
+                : StatusCause.forbidden(refusal.field(), refusal.message());
+    }
+}

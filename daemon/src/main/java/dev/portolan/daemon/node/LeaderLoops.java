@@ -1,0 +1,202 @@
+package dev.portolan.daemon.node;
+
+import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.control.ControlNode;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
+import dev.portolan.dns.names.GlobalNameStatusController;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.runtime.MembersRuntime;
+import dev.portolan.members.pull.AgentTunnels;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.replication.controller.ReplicationController;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The control loops that act while this node is the leader: scheduling, DNS name status, rebalancing, member clusters and volume replication. A background thread starts them once the control cluster has a leader.
+ */
+final class LeaderLoops implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderLoops.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final ControlNode control;
+    private final EventSink events;
+    private final SchedulingLoopDriver placementDriver;
+    private final RebalancePreview rebalanceAdvice;
+    private final PortolanNode.Environment environment;
+    private final Duration leaderTimeout;
+    private final boolean retryForever;
+    private final ComponentLifecycle lifecycle = new ComponentLifecycle();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final Thread thread = Thread.ofVirtual().name("federation-loops").unstarted(this::run);
+    private volatile boolean closed;
+    private volatile Optional<AgentTunnels> tunnels = Optional.empty();
+
+    private LeaderLoops(
+            ControlNode control,
+            EventSink events,
+            SchedulingLoopDriver placementDriver,
+            RebalancePreview rebalanceAdvice,
+            PortolanNode.Environment environment,
+            Duration leaderTimeout,
+            boolean retryForever) {
+        this.control = control;
+        this.events = events;
+        this.placementDriver = placementDriver;
+        this.rebalanceAdvice = rebalanceAdvice;
+        this.environment = environment;
+        this.leaderTimeout = leaderTimeout;
+        this.retryForever = retryForever;
+    }
+
+    /**
+ * Starts the background thread and returns immediately.
+ * @param events receives the Kubernetes events of the loops
+ * @param leaderTimeout the time to wait for a leader in one attempt
+ * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted} fails
+ */
+    static LeaderLoops start(
+            ControlNode control,
+            EventSink events,
+            SchedulingLoopDriver placementDriver,
+            RebalancePreview rebalanceAdvice,
+            PortolanNode.Environment environment,
+            Duration leaderTimeout,
+            boolean retryForever) {
+        LeaderLoops loops =
+                new LeaderLoops(control, events, placementDriver, rebalanceAdvice, environment, leaderTimeout, retryForever);
+        loops.thread.start();
+        return loops;
+    }
+
+    /**
+ * Blocks until all loops have started.
+ * @throws StoreException if no leader was reached in time
+ */
+    void awaitStarted() {
+        try {
+            started.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /**
+ * Returns the tunnels of members in pull mode; empty unless this node is the leader.
+ */
+    Optional<AgentTunnels> tunnels() {
+        return tunnels.filter(_ -> control.leadership().leaderTerm().isPresent());
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        thread.interrupt();
+        thread.join();
+        lifecycle.close();
+    }
+
+    private void run() {
+        try {
+            FederationUid federation = initializeFederation();
+            if (!retryForever) { // a new node has only just received the state
+                control.requireSecretKeys();
+            }
+            placementDriver.start();
+            lifecycle.add(
+                    "names",
+                    GlobalNameStatusController.start(control.store(), control.leadership(), environment.clock()));
+            lifecycle.add(
+                    "rebalance",
+                    RebalanceController.start(
+                            control.store(),
+                            control.committer(),
+                            control.leadership(),
+                            events,
+                            rebalanceAdvice,
+                            environment.clock()));
+            MembersRuntime members =
+                    lifecycle.add(
+                            "members",
+                            MembersRuntime.start(
+                                    control.store(),
+                                    control.leadership(),
+                                    events,
+                                    environment.timing().members(),
+                                    federation,
+                                    environment.clock()));
+            tunnels = Optional.of(members.tunnels());
+            lifecycle.add(
+                    "replication",
+                    ReplicationController.start(
+                            control.store(),
+                            members.port(),
+                            control.epochs(),
+                            placementDriver,
+                            control.leadership(),
+                            events,
+                            environment.timing().replication(),
+                            environment.clock()));
+            started.complete(null);
+        } catch (RuntimeException | InterruptedException e) {
+            if (retryForever && !closed) {
+                LOG.error("event=loops-not-begun node={}", control.options().nodeId(), e);
+            }
+            started.completeExceptionally(e);
+        }
+    }
+
+/**
+ * Waits for a leader, creates the system namespaces and default roles, and returns the federation's UID.
+ */
+    private FederationUid initializeFederation() throws InterruptedException {
+        while (true) {
+            try {
+                control.awaitReady(leaderTimeout);
+                SystemObjectInitializer system =
+                        new SystemObjectInitializer(control.store(), environment.clock(), environment.random());
+                system.ensureNamespaces(List.of("default", Namespace.SYSTEM.name()));
+                system.ensureRoles(KindRegistry.federation());
+                return federationUid(control.store());
+            } catch (StoreException e) {
+                if (!retryForever || closed) {
+                    throw e;
+                }
+                LOG.warn(
+                        "event=awaiting-leader node={} serves=\"local state\" cause=\"{}\"",
+                        control.options().nodeId(),
+                        e.getMessage());
+            }
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    /**
+ * Returns the federation's identity, which is the UID of the namespace {@code portolan-system}.
+ */
+    private static FederationUid federationUid(ResourceStore store) {
+        return store.get(
+                        ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()),
+                        ReadConsistency.LINEARIZABLE)
+                .map(namespace -> new FederationUid(namespace.content().uid()))
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "namespace " + Namespace.SYSTEM + " has been deleted"));
+    }
+}

@@ -1,0 +1,394 @@
+package dev.portolan.daemon.node;
+
+import dev.portolan.api.ApiServerOptions;
+import dev.portolan.api.ApiServer;
+import dev.portolan.api.listener.EndpointSecurity;
+import dev.portolan.api.ProtocolMount;
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.flow.FlowControl;
+import dev.portolan.api.flow.UserLimits;
+import dev.portolan.api.grpc.GrpcPluginClient;
+import dev.portolan.api.grpc.GrpcApiServer;
+import dev.portolan.api.grpc.StoreBackedPlacementOperations;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.security.BearerTokens;
+import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.config.PortolanConfig;
+import dev.portolan.control.ControlNode;
+import dev.portolan.control.ControlOptions;
+import dev.portolan.control.QuotaStore;
+import dev.portolan.control.peer.NodeCredentials;
+import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
+import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.daemon.cluster.InformerKubernetesSource;
+import dev.portolan.daemon.telemetry.PlacementMetrics;
+import dev.portolan.daemon.telemetry.PlacementTraces;
+import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.dns.BuiltInCorefile;
+import dev.portolan.dns.DnsOptions;
+import dev.portolan.dns.DnsServer;
+import dev.portolan.dns.catalog.CatalogListWatcher;
+import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.server.UdpSettings;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.pull.AgentEndpoint;
+import dev.portolan.members.pull.AgentRegistry;
+import dev.portolan.members.pull.PullProtocol;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.rebalance.Rebalancer;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.vertx.core.Vertx;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * A running control node: the replicated store, the leader's loops, the DNS server, the Kubernetes API and the gRPC API. This is the composition root that wires all modules together. {@link #close} stops the components in reverse order.
+ */
+public final class PortolanNode implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PortolanNode.class);
+
+    /**
+ * The name of the control cluster, which also appears in the nodes' certificates.
+ */
+    private static final String CONTROL_CLUSTER_NAME = "portolan";
+
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+ * The time for an operator to add a joining node, and for that node to receive the state.
+ */
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(15);
+
+    private final ComponentLifecycle lifecycle;
+    private final CertificateAuthority authority;
+    private final ControlNode control;
+    private final ApiServer api;
+    private final GrpcApiServer grpc;
+    private final DnsServer dns;
+
+    private PortolanNode(
+            ComponentLifecycle lifecycle,
+            CertificateAuthority authority,
+            ControlNode control,
+            ApiServer api,
+            GrpcApiServer grpc,
+            DnsServer dns) {
+        this.lifecycle = lifecycle;
+        this.authority = authority;
+        this.control = control;
+        this.api = api;
+        this.grpc = grpc;
+        this.dns = dns;
+    }
+
+    /**
+ * The intervals and timeouts of the member and volume replication loops.
+ */
+    public record LoopTiming(MembersOptions members, ReplicationOptions replication) {
+        /**
+ * Timing that detects failures within seconds, for nearby members.
+ */
+        public static final LoopTiming DEMO = new LoopTiming(MembersOptions.DEMO, ReplicationOptions.DEMO);
+
+        /**
+ * Returns the timing from the {@code members} and {@code volumes} settings.
+ */
+        public static LoopTiming of(PortolanConfig config) {
+            return new LoopTiming(
+                    MembersOptions.DEFAULTS.withFailureDetection(
+                            config.members().unreachableAfter(), config.members().observe()),
+                    ReplicationOptions.DEFAULTS.withMaxClockDrift(config.volumes().drift()));
+        }
+    }
+
+    /**
+ * The dependencies that a node needs in addition to its settings.
+ * @param vertx a shared instance, which the caller closes
+ * @param tokens the bearer tokens that both APIs accept
+ * @param timing the timing of the member and replication loops
+ * @param random the source of UIDs, tokens and jitter; must be thread-safe
+ */
+    public record Environment(
+            Vertx vertx,
+            BearerTokens tokens,
+            LoopTiming timing,
+            InstantSource clock,
+            RandomGenerator random) {}
+
+    /**
+ * Starts a node and returns once it is serving. A node with stored state serves it even without a leader; a new node waits for a leader.
+ * @throws IOException if an address cannot be bound or a file cannot be read
+ */
+    public static PortolanNode start(PortolanConfig config, Environment environment)
+            throws IOException {
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
+        try {
+            return start(config, environment, lifecycle);
+        } catch (IOException | RuntimeException e) {
+            lifecycle.close();
+            throw e;
+        }
+    }
+
+    private static PortolanNode start(
+            PortolanConfig config, Environment environment, ComponentLifecycle lifecycle) throws IOException {
+        InstantSource clock = environment.clock();
+        EncryptionKeyFile.createForNewCluster(config);
+        CertificateAuthority authority =
+                CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
+        ControlNode control =
+                lifecycle.add(
+                        "control", ControlNode.start(controlOptions(config, authority, clock)));
+        boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
+        control.requireSecretKeys();
+        ResourceStore store = control.store();
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        PlacementMetrics metrics = new PlacementMetrics(registry);
+        metrics.registerGauges(control.leadership(), store);
+        QuotaStore clientStore = StorageQuotas.enforce(config.storage(), control, registry);
+        EventSink events = metrics.counted(control.events());
+        SchedulingLoopDriver placementDriver =
+                lifecycle.add(
+                        "placement",
+                        new SchedulingLoopDriver(
+                                store,
+                                clientStore.limiting(
+                                        instrumentedCommitter(control, config, metrics, lifecycle)),
+                                control.leadership(),
+                                events,
+                                metrics.timed(Scheduler.standard()),
+                                lifecycle.add("plugins", new GrpcPluginClient()),
+                                clock));
+        RebalancePlanner moves = new RebalancePlanner(Rebalancer.standard(), control::state, clock);
+        LeaderLoops loops =
+                lifecycle.add(
+                        "loops",
+                        LeaderLoops.start(
+                                control,
+                                events,
+                                placementDriver,
+                                moves,
+                                environment,
+                                leaderTimeout(control),
+                                hasStoredState));
+        DnsServer dns = lifecycle.add("dns", startDns(config.dns(), store, registry, environment));
+        EndpointSecurity security =
+                SecurityWiring.start(config.security(), environment, registry, lifecycle);
+        KindRegistry kinds = KindRegistry.federation();
+        List<AdmissionCheck> admissions = DnsNameAdmission.afterBuiltIns(kinds, store);
+        PortolanConfig.Fairness fairness = config.fairness();
+        var flowControl =
+                new FlowControl(
+                        UserLimits.of(fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
+        ApiServerOptions options =
+                ApiServerOptions.of(
+                                "portolan",
+                                SecurityWiring.endpoint(
+                                                config.api().listen(), config, authority, security)
+                                        .withFlowControl(flowControl))
+                        .withAdmissions(admissions)
+                        .withRoute("/metrics", request -> ApiResponse.text(200, registry.scrape()));
+        var agents =
+                new AgentEndpoint(
+                        new AgentRegistry(store, authority::issueAgent, clock), loops::tunnels);
+        ApiServer api =
+                lifecycle.add(
+                        "api",
+                        ApiServer.start(
+                                environment.vertx(),
+                                options,
+                                clientStore,
+                                kinds,
+                                clock,
+                                environment.random(),
+                                new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
+        GrpcApiServer grpc =
+                lifecycle.add(
+                        "grpc",
+                        GrpcApiServer.start(
+                                environment.vertx(),
+                                SecurityWiring.endpoint(
+                                                config.grpc().listen(), config, authority, security)
+                                        .withFlowControl(flowControl),
+                                store,
+                                new StoreBackedPlacementOperations(
+                                        store,
+                                        placementDriver,
+                                        new DecisionReplayer(Scheduler.standard(), control::state),
+                                        new SimulatedWhatIf(
+                                                Scheduler.standard(), control::state, clock),
+                                        moves,
+                                        new VerbDispatcher(
+                                                clientStore,
+                                                admissions,
+                                                false,
+                                                clock,
+                                                environment.random()),
+                                        kinds,
+                                        clock),
+                                control.cluster(),
+                                control.backupSource(),
+                                () -> isReady(control)));
+        if (!hasStoredState) {
+            loops.awaitStarted();
+        }
+        return new PortolanNode(lifecycle, authority, control, api, grpc, dns);
+    }
+
+    public ControlNode control() {
+        return control;
+    }
+
+    public ApiServer api() {
+        return api;
+    }
+
+    public GrpcApiServer grpc() {
+        return grpc;
+    }
+
+    public DnsServer dns() {
+        return dns;
+    }
+
+    /**
+ * Returns the certificate authority that signs the APIs' server certificates.
+ */
+    public CertificateAuthority authority() {
+        return authority;
+    }
+
+    @Override
+    public void close() {
+        lifecycle.close();
+    }
+
+    /**
+ * Returns the time to wait for a leader. A joining node waits longer, because an operator has to add it.
+ */
+    private static Duration leaderTimeout(ControlNode control) {
+        if (!control.options().join()) {
+            return READY_TIMEOUT;
+        }
+        LOG.info(
+                "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add NAME=HOST:PORT\"",
+                control.options().nodeId());
+        return JOIN_TIMEOUT;
+    }
+
+    private static ControlOptions controlOptions(
+            PortolanConfig config, CertificateAuthority authority, InstantSource clock) {
+        PortolanConfig.Control control = config.control();
+        ControlNodeLayout layout = ControlNodeLayout.of(config);
+        ControlOptions options =
+                ControlOptions.of(
+                                CONTROL_CLUSTER_NAME,
+                                layout.self(),
+                                layout.peers(),
+                                layout.directory(),
+                                clock)
+                        .withJoin(control.join())
+                        .withKeyFile(EncryptionKeyFile.path(config))
+                        .withLimits(limits(control))
+                        .withCredentials(
+                                control.tls()
+                                        .map(tls ->
+                                                NodeCredentials.fromFiles(
+                                                        tls.certificate(),
+                                                        tls.key(),
+                                                        tls.authority()))
+                                        .orElseGet(() ->
+                                                new RenewingNodeCredentials(
+                                                        authority,
+                                                        new PeerIdentity(
+                                                                CONTROL_CLUSTER_NAME, layout.self()),
+                                                        clock)));
+        // A single node has no peers to wait for, so the configured election timeout does not
+        // apply.
+        return layout.peers().size() == 1
+                ? options
+                : options.withElectionTimeout(control.electionTimeout(), control.heartbeat());
+    }
+
+    private static RetentionLimits limits(PortolanConfig.Control control) {
+        return RetentionLimits.INITIAL
+                .withHistoryChanges(control.history())
+                .withHistoryBytes((long) control.historyMegabytes() << 20)
+                .withRequests(control.requestsPerClient(), RetentionLimits.INITIAL.clients());
+    }
+
+    private static PlanCommitter instrumentedCommitter(
+            ControlNode control,
+            PortolanConfig config,
+            PlacementMetrics metrics,
+            ComponentLifecycle lifecycle) {
+        PlanCommitter timed = metrics.timed(control.committer());
+        return config.telemetry()
+                .traces()
+                .map(collector ->
+                        lifecycle
+                                .add("traces", PlacementTraces.exportingTo(collector, config.node().name()))
+                                .traced(timed))
+                .orElse(timed);
+    }
+
+    private static DnsServer startDns(
+            PortolanConfig.Dns dns,
+            ResourceStore store,
+            PrometheusMeterRegistry registry,
+            Environment environment)
+            throws IOException {
+        Corefile corefile =
+                dns.corefile().isPresent() ? Corefile.read(dns.corefile().get()) : builtInCorefile(dns);
+        return DnsServer.start(
+                new DnsOptions(
+                        DnsOptions.DEFAULT.dnsPort(),
+                        "",
+                        dns.near().map(ClusterName::new),
+                        UdpSettings.of(
+                                dns.udp().cookies(),
+                                dns.udp().cookieSecretFile(),
+                                dns.udp().repliesPerSecond()),
+                        new SlowStart(dns.slowStart())),
+                corefile,
+                CatalogListWatcher.forStore(store),
+                new InformerKubernetesSource(environment::vertx, registry),
+                registry,
+                environment.clock(),
+                environment.random());
+    }
+
+    /**
+ * Returns true if the node is the leader or has received state from one.
+ */
+    private static boolean isReady(ControlNode control) {
+        return control.leadership().leaderTerm().isPresent()
+                || control.state().revision().isAfter(Revision.ZERO);
+    }
+
+    private static Corefile builtInCorefile(PortolanConfig.Dns dns) {
+        return new BuiltInCorefile(dns.listen(), dns.health(), dns.ready(), dns.metrics())
+                .corefile(dns.globalZones());
+    }
+}

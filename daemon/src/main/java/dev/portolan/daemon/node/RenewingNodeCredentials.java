@@ -1,0 +1,55 @@
+package dev.portolan.daemon.node;
+
+import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.control.peer.CredentialSource;
+import dev.portolan.control.peer.NodeCredentials;
+import dev.portolan.control.peer.PeerIdentity;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * The TLS credentials that a node presents to its Raft peers. The node issues them itself with the federation's certificate authority and renews them daily. The private key is never written to disk. Thread-safe.
+ */
+public final class RenewingNodeCredentials implements CredentialSource {
+    private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
+
+    private final CertificateAuthority authority;
+    private final PeerIdentity identity;
+    private final InstantSource clock;
+    // guarded by this
+    private @Nullable NodeCredentials credentials;
+    private Instant issuedAt = Instant.EPOCH;
+
+    /**
+ * Creates a source that issues the first certificate on demand.
+ * @param authority the certificate authority that all control nodes share
+ * @param identity this node's identity
+ */
+    public RenewingNodeCredentials(
+            CertificateAuthority authority, PeerIdentity identity, InstantSource clock) {
+        this.authority = authority;
+        this.identity = identity;
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized NodeCredentials current() {
+        Instant now = clock.instant();
+        NodeCredentials cached = credentials;
+        if (cached != null && now.isBefore(issuedAt.plus(RENEWAL_INTERVAL))) {
+            return cached;
+        }
+        IssuedCertificate certificate = authority.issueNode(identity.uri());
+        NodeCredentials renewed =
+                NodeCredentials.parse(
+                        certificate.certificatePem(), certificate.privateKeyPem(), authority.certificatePem());
+        credentials = renewed;
+        issuedAt = now;
+        return renewed;
+    }
+}

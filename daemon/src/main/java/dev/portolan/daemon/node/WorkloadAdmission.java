@@ -1,0 +1,22 @@
+package dev.portolan.daemon.node;
+
+import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
+import dev.portolan.model.resource.DocumentException;
+
+/**
+ * An admission check that rejects a workload that the scheduling loop would skip as invalid.
+ */
+record WorkloadAdmission(WorkloadAdmissionCheck workloads) implements AdmissionCheck {
+    @Override
+    public AdmissionCheck.Review review(AdmissionCheck.Input input) {
+        try {
+            workloads.check(input.object(), input.oldObject());
+            return AdmissionCheck.Review.ALLOWED;
+        } catch (DocumentException e) {
+            return AdmissionCheck.Review.denied(
+                    StatusCause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
+        }
+    }
+}

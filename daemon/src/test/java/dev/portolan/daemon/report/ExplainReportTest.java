@@ -1,0 +1,154 @@
+package dev.portolan.daemon.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.Revision;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class ExplainReportTest {
+    private static final ClusterName FRA = new ClusterName("aws-frankfurt");
+    private static final ClusterName TYO = new ClusterName("gcp-tokyo");
+
+    @Test
+    void listsEachClusterWithScoresOrRejectionReason() {
+        PlacementVerdict chosen =
+                new PlacementVerdict(
+                        FRA,
+                        2,
+                        40,
+                        87.25,
+                        List.of(new PlacementVerdict.Score("latency", 91, 2, "11.3 ms to the clients")),
+                        "",
+                        "");
+        PlacementVerdict refused =
+                new PlacementVerdict(TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
+
+        assertThat(
+                        ExplainReport.of(
+                                placement(List.of(refused, chosen), List.of()),
+                                Optional.empty(),
+                                Optional.empty()))
+                .isEqualTo(
+                        """
+                        deployment/cart in boutique: aws-frankfurt=2
+                          why      2 replicas in 1 cluster
+                          policy   PlacementPolicy boutique/web
+                          decided  at revision 17
+
+                          CLUSTER        REPLICAS  FITS  SCORE  WHY
+                          aws-frankfurt  2         40    87.3   latency 91 (11.3 ms to the clients)
+                          gcp-tokyo      -         -     -      refused by affinity: label area is apac, not emea
+                        """);
+    }
+
+    @Test
+    void showsOnlyCurrentScoresIfDecisionIsUnchanged() {
+        Placement original = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
+        DecisionDetails current =
+                new DecisionDetails(
+                        new Revision(40),
+                        List.of(new ClusterReplicas(FRA, 2)),
+                        List.of(verdict(FRA, "17.1 ms to redis")));
+
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
+                .contains(
+                        """
+                          decided  at revision 17
+                          now      unchanged; scores at revision 40:
+
+                          CLUSTER        REPLICAS  FITS  SCORE  WHY
+                          aws-frankfurt  2         40    87.3   latency 91 (17.1 ms to redis)
+                        """)
+                .doesNotContain("0.0 ms to redis");
+    }
+
+    @Test
+    void showsOriginalAndCurrentScoresIfDecisionWouldChange() {
+        Placement original = placement(List.of(verdict(FRA, "0.0 ms to redis")), List.of());
+        DecisionDetails current =
+                new DecisionDetails(
+                        new Revision(40),
+                        List.of(new ClusterReplicas(TYO, 2)),
+                        List.of(verdict(TYO, "0.0 ms to redis, which has moved")));
+
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
+                .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
+                .contains(
+                        "now      gcp-tokyo=2 would be chosen at revision 40; the workload is rescheduled")
+                .containsSubsequence(
+                        "scores at revision 17\n",
+                        "aws-frankfurt  2 ",
+                        "scores at revision 40\n",
+                        "which has moved");
+    }
+
+    @Test
+    void listsEarlierDecisionsWithReasons() {
+        Placement.Decision current =
+                new Placement.Decision(
+                        Instant.parse("2026-01-01T00:00:10Z"),
+                        List.of(new ClusterReplicas(FRA, 2)),
+                        "gcp-tokyo was lost");
+        Placement.Decision previous =
+                new Placement.Decision(
+                        Instant.parse("2026-01-01T00:00:00Z"),
+                        List.of(new ClusterReplicas(TYO, 2)),
+                        "first placement");
+
+        assertThat(
+                        ExplainReport.of(
+                                placement(List.of(), List.of(current, previous)),
+                                Optional.empty(),
+                                Optional.empty()))
+                .contains(
+                        "earlier decisions\n"
+                                + "    2026-01-01T00:00:00Z  gcp-tokyo=2  first placement\n");
+    }
+
+    private static PlacementVerdict verdict(ClusterName cluster, String detail) {
+        return new PlacementVerdict(
+                cluster,
+                2,
+                40,
+                87.25,
+                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)),
+                "",
+                "");
+    }
+
+    private static Placement placement(List<PlacementVerdict> verdicts, List<Placement.Decision> history) {
+        return new Placement(
+                Namespace.of("boutique"),
+                "cart-deployment",
+                new Placement.Spec(
+                        new Placement.Target("apps/v1", "Deployment", "cart"),
+                        "PlacementPolicy boutique/web",
+                        2,
+                        ResourceVector.ZERO,
+                        List.of(new ClusterReplicas(FRA, 2)),
+                        List.of(),
+                        new Revision(17),
+                        Instant.EPOCH,
+                        0),
+                new Placement.Status(
+                        List.of(),
+                        0,
+                        "2 replicas in 1 cluster",
+                        verdicts,
+                        Map.of(),
+                        List.of(),
+                        history));
+    }
+}

@@ -1,0 +1,84 @@
+package dev.portolan.members.runtime;
+
+import dev.portolan.members.agent.LatencyPeer;
+import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.connect.ChangedKeys;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.report.FederationSnapshot;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the member clusters that a change affects, so that only their sessions are woken. Pure.
+ * 
+ * <p>Every input that a {@link MemberSession} reads from the store must be compared here; otherwise a change takes effect only at the next resync.
+ */
+final class AffectedMembers {
+    private AffectedMembers() {}
+
+    /** Returns the members whose inputs differ between two states of the store. */
+    static Set<ClusterName> between(
+            FederationSnapshot before, FederationSnapshot after, Map<ClusterName, MemberView> views) {
+        if (affectsAllMembers(before, after)) {
+            return after.members().keySet();
+        }
+        Set<ResourceKey> changed =
+                ChangedKeys.between(before.intents().byKey(), after.intents().byKey());
+        Set<ClusterName> affected = hostingAnyOf(changed, after.intents(), views);
+        affected.addAll(hostingAnyOf(changed, before.intents(), Map.of()));
+        affected.addAll(ChangedKeys.between(before.members(), after.members()));
+        return affected;
+    }
+
+    /** Returns the members that have, or should have, one of the objects. */
+    static Set<ClusterName> hostingAnyOf(
+            Set<ResourceKey> objects, DesiredState desiredState, Map<ClusterName, MemberView> views) {
+        Set<ClusterName> hosts = new HashSet<>();
+        for (ResourceKey key : objects) {
+            DesiredObject desired = desiredState.byKey().get(key);
+            if (desired != null) {
+                hosts.addAll(desired.shares().keySet());
+            }
+        }
+        views.forEach((member, view) -> {
+            if (!hosts.contains(member)
+                    && objects.stream().anyMatch(view.workloads()::containsKey)) {
+                hosts.add(member);
+            }
+        });
+        return hosts;
+    }
+
+    /** Imports and the list of peers depend on the spec and the conditions of every member. */
+    private static boolean affectsAllMembers(FederationSnapshot before, FederationSnapshot after) {
+        return !before.exports().equals(after.exports())
+                || !before.exported().equals(after.exported())
+                || !before.intents().namespaces().equals(after.intents().namespaces())
+                || !before.intents().types().equals(after.intents().types())
+                || !peerStates(before).equals(peerStates(after));
+    }
+
+    private record PeerState(
+            ClusterName name,
+            MemberCluster.Spec spec,
+            List<Condition> conditions,
+            Optional<LatencyPeer> probe) {}
+
+    private static List<PeerState> peerStates(FederationSnapshot snapshot) {
+        return snapshot.members().values().stream()
+                .map(FederationSnapshot.Member::cluster)
+                .map(member ->
+                        new PeerState(
+                                member.name(), member.spec(), member.status().conditions(), LatencyPeer.of(member)))
+                .toList();
+    }
+}

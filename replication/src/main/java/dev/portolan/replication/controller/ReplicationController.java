@@ -1,0 +1,198 @@
+package dev.portolan.replication.controller;
+
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.view.PlacementVerdictCache;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationViewReader;
+
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.ProtectedApplication;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The controller for ProtectedApplication objects. While this node is the leader, it reconciles every application periodically.
+ * 
+ * <p>Each reconciliation has its own virtual thread, so slow members delay only their own applications. {@link #close} stops the loop and waits for reconciliations in flight.
+ */
+public final class ReplicationController implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationController.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ResourceStore store;
+    private final Leadership leadership;
+    private final ReplicationOptions options;
+    private final InstantSource clock;
+    private final ReplicationReconciler reconciler;
+    private final ApplicationViewReader reader;
+    private final SkippedObjectReporter failureEvents;
+    private final ReplicationEffectRunner runner;
+    private final ExecutorService workers =
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name("replication-", 0).factory());
+    private final Map<ResourceKey, TermState> states = new ConcurrentHashMap<>();
+    private final Set<ResourceKey> inFlight = ConcurrentHashMap.newKeySet();
+    private final long startNanos = System.nanoTime();
+    private final Thread loop;
+
+    /**
+ * Reconciler state, valid only in the leader term that produced it.
+ */
+    private record TermState(Term term, ReplicationReconciler.State state) {}
+
+    private ReplicationController(
+            ResourceStore store,
+            MemberPort members,
+            EpochStore epochs,
+            PlacementPreview placements,
+            Leadership leadership,
+            EventSink events,
+            ReplicationOptions options,
+            InstantSource clock) {
+        this.store = store;
+        this.leadership = leadership;
+        this.options = options;
+        this.clock = clock;
+        reconciler = new ReplicationReconciler(options);
+        failureEvents =
+                new SkippedObjectReporter(
+                        events,
+                        (key, cause) -> LOG.warn("event=set_aside object=\"{}\"", key, cause));
+        reader =
+                new ApplicationViewReader(
+                        store,
+                        members,
+                        epochs,
+                        new PlacementVerdictCache(placements, clock),
+                        workers,
+                        options.memberTimeout());
+        runner = new ReplicationEffectRunner(store, members, epochs, events, clock);
+        loop = Thread.ofVirtual().name("replication-loop").unstarted(this::run);
+    }
+
+    /**
+ * Starts the controller, which idles until this node is the leader.
+ * @param placements finds the clusters where a workload could run, and thus where a replica is useful
+ */
+    public static ReplicationController start(
+            ResourceStore store,
+            MemberPort members,
+            EpochStore epochs,
+            PlacementPreview placements,
+            Leadership leadership,
+            EventSink events,
+            ReplicationOptions options,
+            InstantSource clock) {
+        var controller =
+                new ReplicationController(
+                        store, members, epochs, placements, leadership, events, options, clock);
+        controller.loop.start();
+        return controller;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Optional<Term> term = leadership.leaderTerm();
+                if (term.isPresent()) {
+                    reconcileAll(term.get());
+                } else {
+                    states.clear();
+                }
+                Thread.sleep(options.reconcileInterval());
+            }
+        } catch (InterruptedException e) {
+            LOG.info("event=replication-stopped");
+        }
+    }
+
+    private void reconcileAll(Term term) {
+        try {
+            states.keySet().removeIf(key -> store.get(key, ReadConsistency.LOCAL).isEmpty());
+            for (StoredObject stored :
+                    store.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE, ReadConsistency.LOCAL)
+                            .items()) {
+                if (inFlight.add(stored.key())) {
+                    workers.execute(() -> reconcile(stored, term));
+                }
+            }
+        } catch (StoreException e) {
+            LOG.info("event=application-list-failed reason=\"{}\"", e.getMessage());
+        } catch (RejectedExecutionException e) {
+            LOG.debug("event=closing");
+        }
+    }
+
+    private void reconcile(StoredObject stored, Term term) {
+        try {
+            ApplicationView view =
+                    reader.read(ProtectedApplication.readWithinLimits(stored.content()));
+            ReplicationReconciler.Result result = reconciler.reconcile(stateOf(stored.key(), term), view, now(), term);
+            states.put(stored.key(), new TermState(term, result.state()));
+            runner.run(stored, result.effects(), term);
+        } catch (StoreException e) {
+            LOG.info(
+                    "event=reconcile-failed application=\"{}\" reason=\"{}\"",
+                    stored.key(),
+                    e.getMessage());
+        } catch (InterruptedException | RejectedExecutionException e) {
+            // Shutting down. The next leader resumes from the stored state.
+            LOG.debug("event=reconcile-interrupted application=\"{}\"", stored.key());
+        } catch (RuntimeException e) {
+            failureEvents.report(stored, e);
+        } finally {
+            inFlight.remove(stored.key());
+        }
+    }
+
+    private ReplicationReconciler.State stateOf(ResourceKey application, Term term) {
+        TermState saved = states.get(application);
+        return saved != null && saved.term().equals(term)
+                ? saved.state()
+                : ReplicationReconciler.State.INITIAL;
+    }
+
+    private ReconcileTime now() {
+        return new ReconcileTime(clock.instant(), Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+
+    @Override
+    public void close() {
+        loop.interrupt();
+        workers.shutdownNow();
+        try {
+            if (!loop.join(STOP_TIMEOUT)
+                    || !workers.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("event=replication-stop-slow");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

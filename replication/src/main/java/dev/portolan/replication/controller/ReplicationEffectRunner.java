@@ -1,0 +1,171 @@
+package dev.portolan.replication.controller;
+
+import dev.portolan.replication.view.ApplicationViewReader;
+import dev.portolan.replication.recovery.ReplicationEffect;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.VolumeGroup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Executes the effects of one reconciliation against the store, the Raft log and the member clusters. Does not retry: the next reconciliation requests a failed effect again.
+ */
+final class ReplicationEffectRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationEffectRunner.class);
+
+    private final ResourceStore store;
+    private final MemberPort members;
+    private final EpochStore epochs;
+    private final EventSink events;
+    private final InstantSource clock;
+
+    ReplicationEffectRunner(
+            ResourceStore store,
+            MemberPort members,
+            EpochStore epochs,
+            EventSink events,
+            InstantSource clock) {
+        this.store = store;
+        this.members = members;
+        this.epochs = epochs;
+        this.events = events;
+        this.clock = clock;
+    }
+
+    void run(StoredObject application, List<ReplicationEffect> effects, Term term) {
+        for (ReplicationEffect effect : effects) {
+            boolean succeeded =
+                    switch (effect) {
+                        case ReplicationEffect.RaiseEpoch raise -> raiseEpoch(raise, term);
+                        case ReplicationEffect.SealLease seal -> sealLease(seal);
+                        case ReplicationEffect.UpdateStatus update -> updateStatus(application, update);
+                        case ReplicationEffect.ApplySpec apply -> {
+                            applySpec(apply, term);
+                            yield true;
+                        }
+                        case ReplicationEffect.RecordEvent event -> {
+                            recordEvent(application, event);
+                            yield true;
+                        }
+                    };
+            if (!succeeded) {
+                return;
+            }
+        }
+    }
+
+    private boolean raiseEpoch(ReplicationEffect.RaiseEpoch raise, Term term) {
+        return switch (epochs.raise(
+                raise.group(),
+                raise.expected(),
+                raise.primary(),
+                raise.floor(),
+                raise.reason(),
+                term)) {
+            case EpochStore.Raised(EpochStore.Grant grant) -> {
+                LOG.info(
+                        "event=epoch-raised group={} epoch={} primary={} floor={} reason=\"{}\"",
+                        grant.group(),
+                        grant.epoch(),
+                        grant.primary(),
+                        grant.floor(),
+                        grant.reason());
+                yield true;
+            }
+            case EpochStore.Refused refused -> {
+                LOG.info(
+                        "event=epoch-not-raised group={} reason=\"{}\"",
+                        raise.group(),
+                        refused.message());
+                yield false;
+            }
+        };
+    }
+
+    private boolean sealLease(ReplicationEffect.SealLease seal) {
+        ResourceKey key = seal.lease().key();
+        Optional<StoredObject> current = store.get(key, ReadConsistency.LOCAL);
+        Write write =
+                seal.expected().isEmpty() || current.isEmpty()
+                        ? Write.create(key, seal.lease().toDocument(clock.instant()))
+                        : Write.update(
+                                key,
+                                seal.lease().mergeInto(current.get().content(), clock.instant()),
+                                seal.expected().get());
+        boolean sealed = store.write(write) instanceof WriteOutcome.Written;
+        LOG.info(
+                "event={} group={} epoch={} holder={}",
+                sealed ? "lease-sealed" : "lease-changed-before-the-seal",
+                seal.lease().group(),
+                seal.lease().epoch(),
+                seal.lease().holder());
+        return sealed;
+    }
+
+    private void applySpec(ReplicationEffect.ApplySpec apply, Term term) {
+        ResourceKey key = ApplicationViewReader.volumeGroupKey(apply.group());
+        ObjectNode object =
+                Json.mapper()
+                        .createObjectNode()
+                        .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                        .put("kind", VolumeGroup.KIND);
+        object.withObject("/metadata")
+                .put("namespace", key.namespace().name())
+                .put("name", key.name());
+        object.set("spec", Json.tree(apply.spec()));
+        try {
+            members.apply(apply.member(), Document.wrap(object), term);
+            LOG.info(
+                    "event=spec-applied group={} member={} role={} epoch={}",
+                    apply.group(),
+                    apply.member(),
+                    apply.spec().role(),
+                    apply.spec().epoch());
+        } catch (MemberException e) {
+            LOG.warn(
+                    "event=spec-apply-failed group={} member={} reason=\"{}\"",
+                    apply.group(),
+                    apply.member(),
+                    e.getMessage());
+        }
+    }
+
+    private boolean updateStatus(StoredObject application, ReplicationEffect.UpdateStatus update) {
+        Document content =
+                application.content().edit(root -> root.set("status", Json.tree(update.status())));
+        WriteOutcome outcome =
+                store.write(Write.update(application.key(), content, application.revision()));
+        return outcome instanceof WriteOutcome.Written;
+    }
+
+    private void recordEvent(StoredObject application, ReplicationEffect.RecordEvent event) {
+        LOG.info(
+                "event=event-recorded application={}/{} reason={} message=\"{}\"",
+                application.key().namespace(),
+                application.key().name(),
+                event.reason(),
+                event.message());
+        events.record(application, event.severity(), event.reason(), event.message());
+    }
+}

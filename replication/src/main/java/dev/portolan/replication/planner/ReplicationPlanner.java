@@ -1,0 +1,193 @@
+package dev.portolan.replication.planner;
+
+import dev.portolan.replication.ReplicationOptions;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencyMatrix;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Selects the member clusters that hold the replicas of a volume group.
+ * 
+ * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where the workload could run. Current replicas are kept while they are eligible; other candidates are ranked by latency to the primary. Pure and deterministic.
+ */
+public final class ReplicationPlanner {
+    /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
+    private static final Set<String> DATA_LOCALITY_FILTERS = Set.of("primary", "volume-affinity");
+
+    private final ReplicationOptions options;
+
+    public ReplicationPlanner(ReplicationOptions options) {
+        this.options = options;
+    }
+
+    /**
+ * The input of a selection.
+ * @param current the members that already hold a replica, highest priority first
+ * @param preferred the failback target, which gets a replica even beyond the policy's count
+ * @param verdicts the scheduler's verdicts on where the workload could run
+ */
+    public record Input(
+            ReplicationPolicy.Spec policy,
+            ClusterName primary,
+            List<ClusterName> current,
+            Optional<ClusterName> preferred,
+            Collection<MemberCluster> members,
+            List<ClaimStorage> claims,
+            List<PlacementVerdict> verdicts) {}
+
+    /**
+ * The selected members.
+ * @param replicas the members, in order of preference
+ * @param shortfall the reason why there are fewer than the policy requires, or an empty string
+ */
+    public record Selection(List<ClusterName> replicas, String shortfall) {
+        public Selection {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    public Selection select(Input input, Instant now) {
+        Map<ClusterName, MemberCluster> members = new HashMap<>();
+        input.members().forEach(member -> members.put(member.name(), member));
+        LatencyMatrix latency = LatencyMatrix.of(input.members());
+        Set<String> usedDomains = new HashSet<>();
+        MemberCluster primary = members.get(input.primary());
+        if (primary != null) {
+            usedDomains.add(failureDomain(primary, input.policy()));
+        }
+        List<MemberCluster> candidates =
+                members.values().stream()
+                        .filter(member -> !member.name().equals(input.primary()))
+                        .sorted(
+                                Comparator.comparingInt(
+                                                (MemberCluster member) -> rank(input, member))
+                                        .thenComparingDouble(member ->
+                                                latency.between(input.primary(), member.name())
+                                                        .orElse(Double.MAX_VALUE))
+                                        .thenComparing(MemberCluster::name))
+                        .toList();
+        List<ClusterName> replicas = new ArrayList<>();
+        List<String> rejections = new ArrayList<>();
+        for (MemberCluster member : candidates) {
+            if (replicas.size() == input.policy().replicas()) {
+                break;
+            }
+            String domain = failureDomain(member, input.policy());
+            Optional<String> rejection =
+                    usedDomains.contains(domain)
+                            ? Optional.of("shares " + input.policy().spreadBy() + " " + domain)
+                            : rejectionReason(input, member, now);
+            if (rejection.isEmpty()) {
+                replicas.add(member.name());
+                usedDomains.add(domain);
+            } else {
+                rejections.add(member.name() + " " + rejection.get());
+            }
+        }
+        int selectedCount = replicas.size();
+        input.preferred()
+                .filter(name -> !name.equals(input.primary()) && !replicas.contains(name))
+                .map(members::get)
+                .filter(member -> rejectionReason(input, member, now).isEmpty())
+                .ifPresent(member -> replicas.add(member.name()));
+        String shortfall =
+                selectedCount == input.policy().replicas()
+                        ? ""
+                        : selectedCount + " of " + input.policy().replicas() + " replicas could be placed: " + String.join("; ", rejections);
+        return new Selection(replicas, shortfall);
+    }
+
+    private static int rank(Input input, MemberCluster member) {
+        int index = input.current().indexOf(member.name());
+        return index < 0 ? Integer.MAX_VALUE : index;
+    }
+
+    private static String failureDomain(MemberCluster member, ReplicationPolicy.Spec policy) {
+        String domain =
+                switch (policy.spreadBy()) {
+                    case "region" -> member.spec().provider() + "/" + member.spec().region();
+                    case "provider" -> member.spec().provider();
+                    case "cluster" -> member.name().value();
+                    default -> member.labels().getOrDefault(policy.spreadBy(), "");
+                };
+        return domain.isEmpty() ? member.name().value() : domain;
+    }
+
+    private Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
+        boolean isCurrentReplica = input.current().contains(member.name());
+        if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {
+            return Optional.of("is not ready");
+        }
+        for (ClaimStorage claim : input.claims()) {
+            String className = storageClass(input.policy(), member, claim.storageClass());
+            boolean offered =
+                    member.status().storage().stream().anyMatch(offer -> matchesClass(offer, className));
+            if (!offered && !isCurrentReplica) {
+                return Optional.of(
+                        className.isEmpty()
+                                ? "has no default storage class"
+                                : "has no storage class " + className + " for " + claim.claim());
+            }
+        }
+        if (input.verdicts().isEmpty() && !isCurrentReplica) {
+            // Without a policy, nothing shows that the application may use this member.
+            return Optional.of("could not run the workload: no policy places it");
+        }
+        return input.verdicts().stream()
+                .filter(verdict -> verdict.cluster().equals(member.name()))
+                .filter(verdict -> !isCurrentReplica && !couldRun(verdict))
+                .map(verdict -> "could not run the workload: " + verdict.reason())
+                .findFirst();
+    }
+
+    private boolean isWithinGracePeriod(MemberCluster member, Instant now) {
+        return notReadySince(member)
+                .map(since -> since.plus(options.replaceAfter()).isAfter(now))
+                .orElse(false);
+    }
+
+    private static boolean matchesClass(MemberStorageClass offer, String className) {
+        return className.isEmpty() ? offer.isDefault() : offer.name().equals(className);
+    }
+
+    private static boolean couldRun(PlacementVerdict verdict) {
+        return verdict.refusedBy().isEmpty() || DATA_LOCALITY_FILTERS.contains(verdict.refusedBy());
+    }
+
+    /**
+ * Maps a federation-level storage class to a member's class, through the policy's map and then the member's.
+ */
+    public static String storageClass(
+            ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
+        String replicaClass = policy.storageClassMap().getOrDefault(federationClass, federationClass);
+        return member.spec().storageClasses().getOrDefault(replicaClass, replicaClass);
+    }
+
+    /**
+ * Returns the time at which a member stopped being ready, or empty if it is ready or has no Ready condition.
+ */
+    public static Optional<Instant> notReadySince(MemberCluster member) {
+        return member.status().conditions().stream()
+                .filter(condition -> condition.type().equals(MemberCluster.READY))
+                .filter(condition -> !condition.isTrue())
+                .map(Condition::lastTransitionTime)
+                .findFirst();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.Spec;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Resynchronizes a volume group's epoch with the member clusters after the control cluster was restored from a backup.
+ * 
+ * <p>The primary may have changed since the backup. Agents reject epochs below the highest they have seen, and an epoch must never have two primaries. No lease is therefore issued until every member has been queried and the Raft log has reached the members' epoch. Pure.
+ */
+final class EpochResync {
+    private EpochResync() {}
+
+    /**
+ * Returns the next resynchronization step, or empty if the log is up to date or a lease already exists.
+ */
+    static Optional<GroupDecision> decideIfBehind(GroupState state) {
+        if (state.group().lease().isPresent()) {
+            return Optional.empty();
+        }
+        Grant grant = state.grant();
+        Optional<ClusterName> unreachable = firstUnreachableMember(state);
+        if (grant.isRestored() && unreachable.isPresent()) {
+            return Optional.of(
+                    state.unfenced(
+                            state.transitionPhase(),
+                            "the control cluster was restored from a backup: waiting for " + unreachable.get() + " to report the last primary; if that member is permanently lost, delete its MemberCluster"));
+        }
+        Optional<Spec> newestSpec =
+                state.group().volumeGroups().values().stream()
+                        .map(VolumeGroup::spec)
+                        .max(Comparator.comparing(Spec::epoch))
+                        .filter(newest -> newest.epoch().compareTo(grant.epoch()) > 0);
+        Epoch highestSeen =
+                state.group().volumeGroups().values().stream()
+                        .map(volumeGroup -> volumeGroup.status().epochSeen())
+                        .max(Comparator.naturalOrder())
+                        .orElse(Epoch.NONE);
+        if (newestSpec.isPresent()) {
+            return newestSpec.map(newest -> reissueGrant(state, newest));
+        }
+        return highestSeen.compareTo(grant.epoch()) > 0
+                ? Optional.of(keepPrimary(state, highestSeen))
+                : Optional.empty();
+    }
+
+    private static Optional<ClusterName> firstUnreachableMember(GroupState state) {
+        return state.context().view().members().keySet().stream()
+                .filter(member -> !state.group().reachable().contains(member))
+                .min(Comparator.naturalOrder());
+    }
+
+    /**
+ * Reissues the grant described by the newest VolumeGroup spec on any member.
+ */
+    private static GroupDecision reissueGrant(GroupState state, Spec newestSpec) {
+        return raiseEpochTo(
+                state,
+                newestSpec.epoch(),
+                newestSpec.primary().orElse(state.grant().primary()),
+                newestSpec.promote().orElse(Generation.NONE));
+    }
+
+    /**
+ * Keeps the current primary at an epoch that an agent has seen but that no VolumeGroup spec assigns.
+ */
+    private static GroupDecision keepPrimary(GroupState state, Epoch highestSeen) {
+        Grant grant = state.grant();
+        Generation newest =
+                state
+                        .primaryVolumeGroup()
+                        .map(volumeGroup -> volumeGroup.status().generation())
+                        .filter(generation -> generation.compareTo(grant.floor()) > 0)
+                        .orElse(grant.floor());
+        return raiseEpochTo(state, highestSeen, grant.primary(), newest);
+    }
+
+    private static GroupDecision raiseEpochTo(
+            GroupState state, Epoch targetEpoch, ClusterName primary, Generation floor) {
+        String reason =
+                GrantCause.RESTORE.formatReason(
+                        "the members report " + primary + " as primary in epoch " + targetEpoch);
+        Grant grant = state.grant();
+        List<ReplicationEffect> effects = new ArrayList<>();
+        for (Epoch epoch = grant.epoch(); epoch.compareTo(targetEpoch) < 0; epoch = epoch.next()) {
+            effects.add(new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, reason));
+        }
+        effects.add(new ReplicationEffect.RecordEvent(Severity.Normal, "WriterFoundAgain", reason));
+        return state.unfenced(state.transitionPhase(), reason).prependEffects(effects);
+    }
+}

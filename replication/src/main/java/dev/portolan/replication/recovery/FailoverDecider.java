@@ -1,0 +1,146 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.replication.planner.ReplicationPlanner;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether, when and to which replica a volume group fails over while its primary's cluster is not ready. Pure.
+ */
+final class FailoverDecider {
+    private FailoverDecider() {}
+
+    /**
+ * A possible new primary and its VolumeGroup object.
+ */
+    private record Candidate(ClusterName member, VolumeGroup volumeGroup) {
+        Candidate(Map.Entry<ClusterName, VolumeGroup> entry) {
+            this(entry.getKey(), entry.getValue());
+        }
+
+        VolumeGroup.Status status() {
+            return volumeGroup.status();
+        }
+    }
+
+    /**
+ * Returns a decision to wait or to fail over, or empty if the primary's cluster is ready.
+ */
+    static Optional<GroupDecision> decideIfPrimaryLost(GroupState state) {
+        return state.timers().primaryLostSince().map(observedUptime -> decide(state, observedUptime));
+    }
+
+    private static GroupDecision decide(GroupState state, Duration observedUptime) {
+        RecoveryContext context = state.context();
+        String problem = state.grant().primary() + " is not ready";
+        ReplicationPolicy.AutoFailover autoFailover = context.policy().autoFailover();
+        if (!autoFailover.enabled()) {
+            return waiting(
+                    state,
+                    problem + ", and automatic failover is disabled (autoFailover.enabled is false)");
+        }
+        Instant lostAt = lostAt(context, state.grant().primary(), observedUptime);
+        Duration outage = Duration.between(lostAt, context.now().wall());
+        Duration remaining = autoFailover.afterDuration().minus(outage);
+        if (remaining.isPositive()) {
+            return waiting(state, problem + "; failing over in " + formatSeconds(remaining));
+        }
+        return selectSuccessor(state, lostAt)
+                .map(candidate -> failOver(state, candidate, lostAt, outage))
+                .orElseGet(() ->
+                        waiting(
+                                state,
+                                problem
+                                        + ", and no ready member holds a complete generation"
+                                        + autoFailover.maxLagDuration()
+                                                .map(maxLag -> " at most " + formatSeconds(maxLag) + " behind")
+                                                .orElse("")));
+    }
+
+    private static GroupDecision failOver(
+            GroupState state, Candidate candidate, Instant lostAt, Duration outage) {
+        String reason =
+                GrantCause.FAILOVER.formatReason(
+                        state.grant().primary() + " has not been ready for " + formatSeconds(outage) + "; " + candidate.member() + " resumes from generation " + candidate.status().generation() + ", taken " + candidate.status().cutTime().map(snapshotTime -> describeAge(snapshotTime, lostAt)).orElse("at an unknown time"));
+        return state.raiseEpoch(
+                candidate.member(),
+                candidate.status().generation(),
+                reason,
+                ProtectionPhase.FailingOver,
+                new ReplicationEffect.RecordEvent(Severity.Warning, "FailoverStarted", reason));
+    }
+
+    private static String describeAge(Instant snapshotTime, Instant lostAt) {
+        Duration before = Duration.between(snapshotTime, lostAt);
+        return before.isNegative()
+                ? "after it was last ready"
+                : formatSeconds(before) + " before it was last ready";
+    }
+
+    /**
+ * Selects the new primary among the eligible replicas. Prefers the member that another group of the application has already failed over to, then the highest generation, the latest snapshot time, and the name.
+ */
+    private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
+        RecoveryContext context = state.context();
+        GroupView group = state.group();
+        Grant grant = state.grant();
+        Optional<ClusterName> siblingPrimary =
+                context.primaryOfOtherGroups(group).filter(member -> !member.equals(grant.primary()));
+        return group.volumeGroups().entrySet().stream()
+                .map(Candidate::new)
+                .filter(candidate -> !candidate.member().equals(grant.primary()))
+                .filter(candidate -> context.view().isReady(candidate.member()))
+                .filter(candidate -> GenerationLineage.contains(grant, candidate.status()))
+                .filter(candidate -> isFreshEnough(context, candidate, lostAt))
+                .min(
+                        Comparator.comparingInt((Candidate candidate) ->
+                                        siblingPrimary.map(candidate.member()::equals).orElse(false) ? 0 : 1)
+                                .thenComparing(
+                                        Candidate::status,
+                                        Comparator.comparing(VolumeGroup.Status::generation)
+                                                .thenComparing(status ->
+                                                        status.cutTime().orElse(Instant.MIN))
+                                                .reversed())
+                                .thenComparing(Candidate::member));
+    }
+
+    private static boolean isFreshEnough(RecoveryContext context, Candidate candidate, Instant lostAt) {
+        return context.policy()
+                .autoFailover()
+                .maxLagDuration()
+                .map(maxLag -> GroupState.lagAt(candidate.volumeGroup(), lostAt).compareTo(maxLag) <= 0)
+                .orElse(true);
+    }
+
+    private static Instant lostAt(RecoveryContext context, ClusterName member, Duration observedUptime) {
+        ReconcileTime now = context.now();
+        Instant observedAt = now.wall().minus(now.uptime().minus(observedUptime));
+        MemberCluster cluster = context.view().members().get(member);
+        return cluster == null ? observedAt : ReplicationPlanner.notReadySince(cluster).orElse(observedAt);
+    }
+
+    private static GroupDecision waiting(GroupState state, String reason) {
+        // Unless an agent enforces the lease, the lost primary keeps writing.
+        boolean enforced = state.context().application().status().primary().isPresent();
+        return enforced
+                ? state.fenced(ProtectionPhase.Fenced, reason)
+                : state.unfenced(ProtectionPhase.Protecting, reason);
+    }
+
+    private static String formatSeconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.replication.planner.ReplicationPlanner;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.EpochStore.Grant;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of reconciling one volume group.
+ * @param effects the effects, in execution order
+ * @param reason a human-readable explanation for the status
+ * @param writable whether the granted primary accepts writes in the current epoch
+ * @param fenced whether all other members are unable to write
+ * @param replicas the members selected to hold replicas
+ * @param shortfall the reason why there are too few replicas, or an empty string
+ */
+public record GroupDecision(
+        WaitTimers timers,
+        List<ReplicationEffect> effects,
+        ProtectionPhase phase,
+        String reason,
+        Optional<Grant> grant,
+        boolean writable,
+        boolean fenced,
+        List<ClusterName> replicas,
+        String shortfall) {
+
+    public GroupDecision {
+        effects = List.copyOf(effects);
+        replicas = List.copyOf(replicas);
+    }
+
+    /**
+ * The start times of a group's pending waits, as controller uptime. Held only in memory: a new leader safely restarts the waits.
+ * @param epoch the epoch that the timers belong to
+ * @param sealedSince when the Lease was first observed with this epoch
+ * @param stepDownSince when the step-down request was first observed
+ * @param primaryLostSince when the primary's cluster was first observed not ready
+ */
+    public record WaitTimers(
+            long epoch,
+            Optional<Duration> sealedSince,
+            Optional<Duration> stepDownSince,
+            Optional<Duration> primaryLostSince) {
+        public static final WaitTimers NONE =
+                new WaitTimers(0, Optional.empty(), Optional.empty(), Optional.empty());
+
+        WaitTimers forEpoch(long newEpoch) {
+            return newEpoch == epoch
+                    ? this
+                    : new WaitTimers(newEpoch, Optional.empty(), Optional.empty(), primaryLostSince);
+        }
+
+        WaitTimers markSealed(Duration uptime) {
+            return sealedSince.isPresent()
+                    ? this
+                    : new WaitTimers(epoch, Optional.of(uptime), stepDownSince, primaryLostSince);
+        }
+
+        WaitTimers markSteppingDown(Duration uptime) {
+            return stepDownSince.isPresent()
+                    ? this
+                    : new WaitTimers(epoch, sealedSince, Optional.of(uptime), primaryLostSince);
+        }
+
+        WaitTimers markPrimaryLost(boolean lost, Duration uptime) {
+            if (lost == primaryLostSince.isPresent()) {
+                return this;
+            }
+            return new WaitTimers(
+                    epoch,
+                    sealedSince,
+                    stepDownSince,
+                    lost ? Optional.of(uptime) : Optional.empty());
+        }
+    }
+
+    GroupDecision withReplicas(ReplicationPlanner.Selection selection) {
+        return new GroupDecision(
+                timers,
+                effects,
+                phase,
+                reason,
+                grant,
+                writable,
+                fenced,
+                selection.replicas(),
+                selection.shortfall());
+    }
+
+    GroupDecision prependEffects(List<ReplicationEffect> first) {
+        List<ReplicationEffect> all = new ArrayList<>(first);
+        all.addAll(effects);
+        return new GroupDecision(
+                timers, all, phase, reason, grant, writable, fenced, replicas, shortfall);
+    }
+}

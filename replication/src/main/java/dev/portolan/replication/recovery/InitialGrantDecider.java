@@ -1,0 +1,84 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the first primary of a volume group: the primary of the application's other groups, or else the member cluster where the workload was placed. Pure.
+ */
+final class InitialGrantDecider {
+    private InitialGrantDecider() {}
+
+    static GroupDecision decide(RecoveryContext context, GroupView group, WaitTimers timers) {
+        if (group.claims().isEmpty()) {
+            return waiting(
+                    timers,
+                    "no claim of the workload matches the selector of group "
+                            + group.name().group());
+        }
+        Optional<ClusterName> primary = context.primaryOfOtherGroups(group).or(context.view()::placedCluster);
+        if (primary.isEmpty()) {
+            return waiting(
+                    timers,
+                    "waiting for " + context.application().spec().workload().name() + " to be placed");
+        }
+        if (context.view().lacksVolumeApi(primary.get())) {
+            return waiting(
+                    timers,
+                    primary.get()
+                            + " has no volume agent (it does not serve VolumeGroup), so nothing is"
+                            + " replicated; the workload stays with its data");
+        }
+        long placedMemberCount =
+                context.view().placement().stream()
+                        .flatMap(placement -> placement.spec().clusters().stream())
+                        .filter(share -> share.replicas() > 0)
+                        .count();
+        if (placedMemberCount > 1) {
+            return waiting(
+                    timers,
+                    "the workload has volumes on "
+                            + placedMemberCount
+                            + " members, but protection needs a single primary; scale it down to"
+                            + " one member");
+        }
+        if (!context.view().isReady(primary.get())) {
+            return waiting(
+                    timers, "waiting for " + primary.get() + ", which runs the workload, to become ready");
+        }
+        String reason = GrantCause.FIRST.formatReason(primary.get() + ", where the workload was placed");
+        return waiting(timers, reason)
+                .prependEffects(
+                        List.of(
+                                new ReplicationEffect.RaiseEpoch(
+                                        group.name(),
+                                        Epoch.NONE,
+                                        primary.get(),
+                                        Generation.NONE,
+                                        reason),
+                                new ReplicationEffect.RecordEvent(
+                                        Severity.Normal,
+                                        "PrimaryChosen",
+                                        "the primary of group " + group.name().group() + " is " + primary.get())));
+    }
+
+    private static GroupDecision waiting(WaitTimers timers, String reason) {
+        return new GroupDecision(
+                timers,
+                List.of(),
+                ProtectionPhase.Protecting,
+                reason,
+                Optional.empty(),
+                false,
+                false,
+                List.of(),
+                "");
+    }
+}

@@ -1,0 +1,125 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.planner.ReplicationPlanner;
+import dev.portolan.replication.view.ApplicationView;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.lease.VolumeLease;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The recovery state machine of one volume group. Derives the next step from stored state (the grant, the Lease, and the members' VolumeGroup objects), so a new leader resumes where the previous one stopped. Pure.
+ * 
+ * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless the old primary confirmed its step-down; then promote the new primary. See the module's README.
+ * 
+ * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider} or {@link EpochResync}.
+ */
+public final class RecoveryDecider {
+    private final ReplicationPlanner planner;
+    private final PromotionDecider promotion;
+    private final SteadyStateDecider steadyState;
+    private final FailbackDecider failback;
+
+    public RecoveryDecider(ReplicationOptions options) {
+        planner = new ReplicationPlanner(options);
+        promotion = new PromotionDecider(options.maxClockDrift());
+        failback = new FailbackDecider(options);
+        steadyState = new SteadyStateDecider(failback);
+    }
+
+    public GroupDecision decide(RecoveryContext context, GroupView group, WaitTimers timers) {
+        return group.grant()
+                .map(grant -> decide(new GroupState(context, group, grant, timers)))
+                .orElseGet(() -> InitialGrantDecider.decide(context, group, timers));
+    }
+
+    private GroupDecision decide(GroupState observed) {
+        RecoveryContext context = observed.context();
+        Grant grant = observed.grant();
+        Duration now = context.now().uptime();
+        WaitTimers timers =
+                observed.timers()
+                        .forEpoch(grant.epoch().value())
+                        .markPrimaryLost(!context.view().isReady(grant.primary()), now);
+        GroupState state = observed.withTimers(timers);
+        Optional<GroupDecision> resync = EpochResync.decideIfBehind(state);
+        if (resync.isPresent()) {
+            return resync.get();
+        }
+        Epoch leaseEpoch = observed.group().lease().map(currentLease -> currentLease.lease().epoch()).orElse(Epoch.NONE);
+        if (leaseEpoch.compareTo(grant.epoch()) < 0) {
+            return state
+                    .unfenced(state.transitionPhase(), "transferring the lease to the new epoch")
+                    .prependEffects(List.of(sealLease(state)));
+        }
+        if (leaseEpoch.compareTo(grant.epoch()) > 0) {
+            return state.unfenced(state.transitionPhase(), "the lease is newer than the grant that was read; retrying");
+        }
+        return decideAfterSeal(state.withTimers(timers.markSealed(now)));
+    }
+
+    private static ReplicationEffect sealLease(GroupState state) {
+        Duration ttl = state.context().leaseTtl();
+        Optional<ApplicationView.ObservedLease> currentLease = state.group().lease();
+        // An earlier renewal is valid for its own duration, even if the policy now has a shorter
+        // TTL.
+        Duration longest =
+                currentLease.map(previous -> previous.lease().duration())
+                        .filter(previous -> previous.compareTo(ttl) > 0)
+                        .orElse(ttl);
+        return new ReplicationEffect.SealLease(
+                new VolumeLease(
+                        state.group().name(),
+                        state.grant().epoch(),
+                        state.grant().primary(),
+                        longest),
+                currentLease.map(ApplicationView.ObservedLease::revision));
+    }
+
+    private GroupDecision decideAfterSeal(GroupState state) {
+        VolumeGroupSpecs specs = new VolumeGroupSpecs(state, selectReplicas(state));
+        Optional<VolumeGroup> promoted =
+                state
+                        .primaryVolumeGroup()
+                        .filter(volumeGroup -> volumeGroup.spec().epoch().equals(state.grant().epoch()));
+        GroupDecision decision =
+                promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
+                        .orElseGet(() -> promotion.decide(state, specs));
+        return decision.withReplicas(specs.selection());
+    }
+
+    private GroupDecision decideAfterPromotion(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        return volumeGroup.spec().role() == VolumeGroup.Role.Primary && state.finalGeneration().isEmpty()
+                ? steadyState.decide(state, volumeGroup, specs)
+                : failback.decide(state, volumeGroup, specs);
+    }
+
+    private ReplicationPlanner.Selection selectReplicas(GroupState state) {
+        RecoveryContext context = state.context();
+        ClusterName primary = state.grant().primary();
+        List<ClusterName> current = new ArrayList<>();
+        context.application().status().primary().ifPresent(current::add);
+        context.application().status().replicas().forEach(replica -> current.add(replica.member()));
+        current.remove(primary);
+        return planner.select(
+                new ReplicationPlanner.Input(
+                        context.policy(),
+                        primary,
+                        current.stream().distinct().toList(),
+                        context.application().spec().preferredMember(),
+                        context.view().members().values(),
+                        state.group().claims(),
+                        context.view().verdicts()),
+                context.now().wall());
+    }
+}

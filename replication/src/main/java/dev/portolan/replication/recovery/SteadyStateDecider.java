@@ -1,0 +1,64 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next step of a volume group whose primary has been promoted: starts a failover or failback if one is due, and otherwise keeps the members' specs up to date. Pure.
+ */
+final class SteadyStateDecider {
+    private final FailbackDecider failback;
+
+    SteadyStateDecider(FailbackDecider failback) {
+        this.failback = failback;
+    }
+
+    GroupDecision decide(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        Grant grant = state.grant();
+        Optional<GroupDecision> failover = FailoverDecider.decideIfPrimaryLost(state);
+        if (failover.isPresent()) {
+            return failover.get().prependEffects(specs.updateSecondaries());
+        }
+        boolean writable =
+                volumeGroup.status().writable() && volumeGroup.status().epochSeen().equals(grant.epoch());
+        if (writable) {
+            Optional<GroupDecision> failbackStart = failback.tryBegin(state, specs);
+            if (failbackStart.isPresent()) {
+                return failbackStart.get();
+            }
+        }
+        List<ReplicationEffect> effects = new ArrayList<>();
+        specs.updatePrimaryIfChanged(grant.primary()).ifPresent(effects::add);
+        effects.addAll(specs.updateSecondaries());
+        if (!writable) {
+            String detail =
+                    volumeGroup.status().equals(VolumeGroup.Status.EMPTY)
+                            ? "the primary's volume agent has not reported a status"
+                            : volumeGroup.status().message();
+            return state
+                    .fenced(state.transitionPhase(), grant.reason() + (detail.isEmpty() ? "" : "; " + detail))
+                    .prependEffects(effects);
+        }
+        return writableDecision(state, specs).prependEffects(effects);
+    }
+
+    private static GroupDecision writableDecision(GroupState state, VolumeGroupSpecs specs) {
+        Grant grant = state.grant();
+        List<ClusterName> replicas = specs.selection().replicas();
+        long usableReplicas = replicas.stream().filter(state::hasUsableGeneration).count();
+        if (usableReplicas >= state.context().policy().replicas()) {
+            return state.writable(
+                    ProtectionPhase.Protected,
+                    grant.primary() + " is primary in epoch " + grant.epoch());
+        }
+        String shortfall = specs.selection().shortfall();
+        return state.writable(
+                ProtectionPhase.Protecting,
+                shortfall.isEmpty() ? "waiting for a complete generation on " + replicas : shortfall);
+    }
+}

@@ -1,0 +1,195 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.replication.planner.ReplicationPlanner;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.model.volume.VolumeGroup.Spec;
+import dev.portolan.model.volume.VolumeGroup.Target;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that apply those specs.
+ */
+final class VolumeGroupSpecs {
+    private static final Duration MIN_SNAPSHOT_INTERVAL = Duration.ofSeconds(1);
+
+    private final RecoveryContext context;
+    private final GroupView group;
+    private final Grant grant;
+    private final ReplicationPlanner.Selection selection;
+
+    VolumeGroupSpecs(GroupState state, ReplicationPlanner.Selection selection) {
+        context = state.context();
+        group = state.group();
+        grant = state.grant();
+        this.selection = selection;
+    }
+
+    ReplicationPlanner.Selection selection() {
+        return selection;
+    }
+
+    ReplicationEffect promotePrimary() {
+        return applySpec(grant.primary(), desiredSpec(grant.primary(), Role.Primary));
+    }
+
+    /**
+ * Returns the effect that makes the primary stop writing and send its final generation. A step-down is irrevocable within an epoch.
+ */
+    ReplicationEffect stepDown() {
+        return applySpec(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
+    }
+
+    /**
+ * Like {@link #stepDown()}, but empty if the member's spec is up to date.
+ */
+    Optional<ReplicationEffect> stepDownIfChanged() {
+        return applyIfChanged(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
+    }
+
+    /**
+ * Returns an update of the primary's spec, or empty if it is up to date.
+ */
+    Optional<ReplicationEffect> updatePrimaryIfChanged(ClusterName primary) {
+        return applyIfChanged(primary, desiredSpec(primary, Role.Primary));
+    }
+
+    /**
+ * Returns the spec updates for reachable secondaries: the selected replicas, and any member with a spec from an older epoch, such as a former primary.
+ */
+    List<ReplicationEffect> updateSecondaries() {
+        var members = new TreeSet<>(selection.replicas());
+        group.volumeGroups()
+                .forEach((member, volumeGroup) -> {
+                    if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0) {
+                        members.add(member);
+                    }
+                });
+        members.remove(grant.primary());
+        List<ReplicationEffect> effects = new ArrayList<>();
+        for (ClusterName member : members) {
+            if (group.reachable().contains(member)) {
+                applyIfChanged(member, desiredSpec(member, Role.Secondary)).ifPresent(effects::add);
+            }
+        }
+        return effects;
+    }
+
+    private Optional<ReplicationEffect> applyIfChanged(ClusterName member, Spec desired) {
+        VolumeGroup volumeGroup = group.volumeGroups().get(member);
+        if (volumeGroup != null
+                && (volumeGroup.spec().epoch().compareTo(grant.epoch()) > 0
+                        || withTermOf(desired, volumeGroup.spec()).equals(volumeGroup.spec()))) {
+            return Optional.empty();
+        }
+        return Optional.of(applySpec(member, desired));
+    }
+
+    private ReplicationEffect applySpec(ClusterName member, Spec spec) {
+        return new ReplicationEffect.ApplySpec(member, group.name(), spec);
+    }
+
+    /**
+ * Copies the leader term from {@code other}, so that a leader change alone causes no write.
+ */
+    private static Spec withTermOf(Spec spec, Spec other) {
+        return new Spec(
+                spec.group(),
+                spec.role(),
+                spec.claims(),
+                spec.epoch(),
+                other.term(),
+                spec.promote(),
+                spec.sendTo(),
+                spec.intervalSeconds(),
+                spec.leaseSeconds(),
+                spec.renewed(),
+                spec.primary(),
+                spec.storage());
+    }
+
+    private Spec desiredSpec(ClusterName member, Role role) {
+        boolean isPrimary = member.equals(grant.primary());
+        Duration interval = context.policy().rpoDuration().dividedBy(3);
+        return new Spec(
+                group.name().toString(),
+                role,
+                group.claims().stream().map(ClaimStorage::claim).toList(),
+                grant.epoch(),
+                context.term(),
+                Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
+                isPrimary ? targets() : List.of(),
+                Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
+                context.leaseTtl().toSeconds(),
+                0,
+                Optional.of(grant.primary()),
+                storageOn(member));
+    }
+
+    private List<Target> targets() {
+        List<Target> targets = new ArrayList<>();
+        for (ClusterName replica : selection.replicas()) {
+            VolumeGroup volumeGroup = group.volumeGroups().get(replica);
+            MemberCluster member = context.view().members().get(replica);
+            if (volumeGroup != null && member != null && volumeGroup.status().receiverPort() > 0) {
+                targets.add(new Target(replica, receiverAddress(member), volumeGroup.status().receiverPort()));
+            } else {
+                // Keep a target that is temporarily unreachable.
+                previousTarget(replica).ifPresent(targets::add);
+            }
+        }
+        return targets;
+    }
+
+    private Optional<Target> previousTarget(ClusterName replica) {
+        return Optional.ofNullable(group.volumeGroups().get(grant.primary())).stream()
+                .filter(volumeGroup -> volumeGroup.spec().epoch().equals(grant.epoch()))
+                .flatMap(volumeGroup -> volumeGroup.spec().sendTo().stream())
+                .filter(target -> target.member().equals(replica))
+                .findFirst();
+    }
+
+    /**
+ * Returns the host of a member's volume agent: its gateway, or else its API server's host.
+ */
+    private static String receiverAddress(MemberCluster member) {
+        return member.spec()
+                .gateway()
+                .map(Gateway::address)
+                .orElseGet(() -> {
+                    String host = URI.create(member.spec().endpoint()).getHost();
+                    return host == null ? member.spec().endpoint() : host;
+                });
+    }
+
+    private List<ClaimStorage> storageOn(ClusterName member) {
+        MemberCluster cluster = context.view().members().get(member);
+        if (cluster == null) {
+            return group.claims();
+        }
+        return group.claims().stream()
+                .map(claim ->
+                        new ClaimStorage(
+                                claim.claim(),
+                                ReplicationPlanner.storageClass(
+                                        context.policy(), cluster, claim.storageClass()),
+                                claim.size(),
+                                claim.accessModes(),
+                                claim.labels()))
+                .toList();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.portolan.replication.status;
+
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.recovery.GroupDecision;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedApplication.Replica;
+import dev.portolan.model.volume.ProtectedApplication.Status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds the status of a ProtectedApplication from the decisions for its volume groups. The group in the worst phase determines the phase and reason. Pure.
+ */
+public final class ProtectionStatusBuilder {
+    private static final String PROTECTED = "Protected";
+    private static final String RPO_MET = "RpoMet";
+    private static final String FENCED = "Fenced";
+
+    private ProtectionStatusBuilder() {}
+
+    public static Status build(RecoveryContext context, Status before, List<GroupDecision> decisions) {
+        ApplicationView view = context.view();
+        Instant now = context.now().wall();
+        GroupDecision worst =
+                decisions.stream().max(Comparator.comparing(GroupDecision::phase, BY_SEVERITY)).orElseThrow();
+        Optional<ClusterName> primary = commonPrimary(decisions);
+        Epoch epoch =
+                decisions.stream()
+                        .flatMap(decision -> decision.grant().stream())
+                        .map(Grant::epoch)
+                        .max(Comparator.naturalOrder())
+                        .filter(newest -> primary.isPresent())
+                        .orElse(before.epoch());
+        List<Replica> replicas = ReplicaStatuses.of(view, decisions, now);
+        List<Condition> conditions = before.conditions();
+        boolean noAgent = view.placedCluster().filter(view::lacksVolumeApi).isPresent();
+        boolean isProtected = decisions.stream().allMatch(decision -> decision.phase() == ProtectionPhase.Protected);
+        conditions =
+                Condition.of(
+                                PROTECTED,
+                                isProtected,
+                                isProtected
+                                        ? "Replicated"
+                                        : noAgent ? "NoVolumeAgent" : worst.phase().name(),
+                                worst.reason(),
+                                now)
+                        .mergeInto(conditions);
+        conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
+        conditions =
+                fencedCondition(decisions, primary.or(before::primary).isPresent(), now).mergeInto(conditions);
+        return new Status(
+                primary.or(before::primary),
+                epoch,
+                worst.phase().name(),
+                worst.reason(),
+                replicas,
+                conditions);
+    }
+
+    /** Returns the status while the policy is missing: nothing is checked, so nothing is True. */
+    public static Status withoutPolicy(ProtectedApplication application, Instant now) {
+        Status before = application.status();
+        String message = "ReplicationPolicy " + application.spec().policyRef() + " not found";
+        List<Condition> conditions =
+                Condition.of(PROTECTED, false, "NoPolicy", message, now)
+                        .mergeInto(before.conditions());
+        for (String type : List.of(RPO_MET, FENCED)) {
+            conditions =
+                    new Condition(type, "Unknown", "NoPolicy", message, now).mergeInto(conditions);
+        }
+        return new Status(
+                before.primary(),
+                before.epoch(),
+                ProtectionPhase.Protecting.name(),
+                message,
+                before.replicas(),
+                conditions);
+    }
+
+    /**
+     * @param confirmed whether an agent has ever reported writing under a lease
+     */
+    private static Condition fencedCondition(List<GroupDecision> decisions, boolean confirmed, Instant now) {
+        String type = FENCED;
+        if (!confirmed) {
+            return Condition.of(
+                    type,
+                    false,
+                    "NotEnforced",
+                    "no volume agent has confirmed that it enforces the lease",
+                    now);
+        }
+        return decisions.stream().allMatch(GroupDecision::fenced)
+                ? Condition.of(
+                        type, true, "OneWriter", "only the primary of the epoch can write", now)
+                : Condition.of(
+                        type, false, "Moving", "the lease of an older epoch may still be valid", now);
+    }
+
+    /**
+ * Orders phases from best to worst.
+ */
+    private static final Comparator<ProtectionPhase> BY_SEVERITY =
+            Comparator.comparingInt(phase ->
+                    switch (phase) {
+                        case Protected -> 0;
+                        case Protecting -> 1;
+                        case FailingBack -> 2;
+                        case FailingOver -> 3;
+                        case Fenced -> 4;
+                    });
+
+    /**
+ * Returns the member on which all groups are writable, or empty if there is no such member.
+ */
+    private static Optional<ClusterName> commonPrimary(List<GroupDecision> decisions) {
+        List<ClusterName> primaries =
+                decisions.stream()
+                        .filter(GroupDecision::writable)
+                        .flatMap(decision -> decision.grant().stream())
+                        .map(Grant::primary)
+                        .toList();
+        return primaries.size() == decisions.size() && primaries.stream().distinct().count() == 1
+                ? Optional.of(primaries.getFirst())
+                : Optional.empty();
+    }
+
+    private static Condition rpoCondition(RecoveryContext context, List<Replica> replicas, Instant now) {
+        List<Instant> snapshotTimes =
+                replicas.stream()
+                        .flatMap(replica -> replica.cutTime().stream())
+                        .sorted(Comparator.reverseOrder())
+                        .toList();
+        int requiredReplicas = context.policy().replicas();
+        if (snapshotTimes.size() < requiredReplicas) {
+            return new Condition(
+                    RPO_MET,
+                    "Unknown",
+                    "NoGeneration",
+                    snapshotTimes.size() + " of " + requiredReplicas + " replicas hold a complete generation",
+                    now);
+        }
+        Duration lag = Duration.between(snapshotTimes.get(requiredReplicas - 1), now);
+        boolean met = lag.compareTo(context.policy().rpoDuration()) <= 0;
+        return Condition.of(
+                RPO_MET,
+                met,
+                met ? "Fresh" : "Behind",
+                "the replication lag is " + lag.toSeconds() + " s; the RPO is " + context.policy().rpo(),
+                now);
+    }
+}

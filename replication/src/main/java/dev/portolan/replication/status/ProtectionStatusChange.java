@@ -1,0 +1,93 @@
+package dev.portolan.replication.status;
+
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ReplicationEffect;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication.Replica;
+import dev.portolan.model.volume.ProtectedApplication.Status;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The difference between two statuses of a protected application. Determines whether to write the status at once, and which events to record. Pure.
+ */
+public record ProtectionStatusChange(Status before, Status after) {
+    /**
+ * Returns true if anything other than generations, lags, timestamps and messages changed.
+ */
+    public boolean isSignificant() {
+        return !withoutVolatileFields(before).equals(withoutVolatileFields(after));
+    }
+
+    private static Status withoutVolatileFields(Status status) {
+        return new Status(
+                status.primary(),
+                status.epoch(),
+                status.phase(),
+                "",
+                status.replicas().stream()
+                        .map(replica ->
+                                new Replica(
+                                        replica.member(),
+                                        Generation.NONE,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        replica.verified()))
+                        .toList(),
+                status.conditions().stream()
+                        .map(condition ->
+                                new Condition(
+                                        condition.type(),
+                                        condition.status(),
+                                        condition.reason(),
+                                        "",
+                                        Instant.EPOCH))
+                        .toList());
+    }
+
+    /**
+ * Returns the events for a changed primary, list of replicas, or phase.
+ */
+    public List<ReplicationEffect> events(List<GroupDecision> decisions) {
+        List<ReplicationEffect> events = new ArrayList<>();
+        if (!after.primary().equals(before.primary())) {
+            after.primary()
+                    .ifPresent(primary ->
+                            events.add(
+                                    new ReplicationEffect.RecordEvent(
+                                            Severity.Normal,
+                                            "PrimaryMoved",
+                                            primary + " is primary in epoch " + after.epoch() + ": " + decisions.stream().flatMap(decision -> decision.grant().stream()).map(Grant::reason).distinct().collect(Collectors.joining("; ")))));
+        }
+        if (!replicaMembers(after).equals(replicaMembers(before))) {
+            events.add(
+                    new ReplicationEffect.RecordEvent(
+                            Severity.Normal,
+                            "ReplicasChosen",
+                            "replicating to " + replicaMembers(after)));
+        }
+        if (!after.phase().equals(before.phase())) {
+            boolean isWarning = after.phase().equals(ProtectionPhase.Fenced.name());
+            events.add(
+                    new ReplicationEffect.RecordEvent(
+                            isWarning ? Severity.Warning : Severity.Normal,
+                            after.phase(),
+                            after.reason()));
+        }
+        return events;
+    }
+
+    private static List<ClusterName> replicaMembers(Status status) {
+        return status.replicas().stream().map(Replica::member).toList();
+    }
+}

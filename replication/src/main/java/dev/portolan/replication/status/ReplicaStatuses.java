@@ -1,0 +1,99 @@
+package dev.portolan.replication.status;
+
+import dev.portolan.replication.recovery.GenerationLineage;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.view.ApplicationView;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication.Replica;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Computes {@code ProtectedApplication.status.replicas}, the generation and lag of each replica, from the members' VolumeGroup statuses. Pure.
+ */
+final class ReplicaStatuses {
+    private ReplicaStatuses() {}
+
+    /**
+ * Returns one entry per replica member. The group with the lowest generation determines the entry, because recovery needs all groups.
+ */
+    static List<Replica> of(ApplicationView view, List<GroupDecision> decisions, Instant now) {
+        var members = new TreeSet<ClusterName>();
+        decisions.forEach(decision -> members.addAll(decision.replicas()));
+        if (members.isEmpty()) {
+            return view.application().status().replicas();
+        }
+        List<Replica> replicas = new ArrayList<>();
+        for (ClusterName member : members) {
+            Replica worst = null;
+            for (int i = 0; i < decisions.size(); i++) {
+                Replica replica = replica(view, view.groups().get(i), decisions.get(i), member, now);
+                worst =
+                        worst == null || replica.generation().compareTo(worst.generation()) < 0
+                                ? replica
+                                : worst;
+            }
+            replicas.add(Objects.requireNonNull(worst));
+        }
+        return replicas;
+    }
+
+    private static Replica replica(
+            ApplicationView view,
+            GroupView group,
+            GroupDecision decision,
+            ClusterName member,
+            Instant now) {
+        VolumeGroup volumeGroup = group.volumeGroups().get(member);
+        if (volumeGroup == null) {
+            return lastKnown(view, member, now);
+        }
+        boolean inLineage = decision.grant().map(grant -> GenerationLineage.contains(grant, volumeGroup.status())).orElse(false);
+        if (!inLineage) {
+            return new Replica(member, Generation.NONE, Optional.empty(), Optional.empty(), false);
+        }
+        return new Replica(
+                member,
+                volumeGroup.status().generation(),
+                volumeGroup.status().cutTime(),
+                volumeGroup.status().cutTime().map(snapshotTime -> lagSeconds(snapshotTime, now)),
+                volumeGroup.status().verified());
+    }
+
+    /**
+ * Returns the last reported status of an unreachable member, with the lag recomputed for {@code now}.
+ */
+    private static Replica lastKnown(ApplicationView view, ClusterName member, Instant now) {
+        return view.application().status().replicas().stream()
+                .filter(replica -> replica.member().equals(member))
+                .map(replica ->
+                        new Replica(
+                                member,
+                                replica.generation(),
+                                replica.cutTime(),
+                                replica.cutTime().map(snapshotTime -> lagSeconds(snapshotTime, now)),
+                                replica.verified()))
+                .findFirst()
+                .orElse(
+                        new Replica(
+                                member,
+                                Generation.NONE,
+                                Optional.empty(),
+                                Optional.empty(),
+                                false));
+    }
+
+    private static long lagSeconds(Instant snapshotTime, Instant now) {
+        return Math.max(0, Duration.between(snapshotTime, now).toSeconds());
+    }
+}

@@ -1,0 +1,96 @@
+package dev.portolan.replication.view;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.replication.lease.VolumeLease;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An immutable view of one protected application: the complete input of one reconciliation.
+ * @param policy the referenced ReplicationPolicy, or empty if it does not exist
+ * @param placement the workload's placement, or empty if it has not been placed
+ * @param verdicts the scheduler's verdict on each cluster; empty if no placement policy selects the workload
+ * @param members all member clusters, by name
+ */
+public record ApplicationView(
+        ProtectedApplication application,
+        Optional<ReplicationPolicy> policy,
+        Optional<Placement> placement,
+        List<PlacementVerdict> verdicts,
+        Map<ClusterName, MemberCluster> members,
+        List<GroupView> groups) {
+    public ApplicationView {
+        verdicts = List.copyOf(verdicts);
+        members = Map.copyOf(members);
+        groups = List.copyOf(groups);
+    }
+
+    /**
+ * The observed state of one volume group: claims that are snapshotted together.
+ * @param claims the group's claims, with federation-level storage class names
+ * @param grant the current epoch and primary, from a linearizable read
+ * @param reachable the members that responded to the request for their VolumeGroup
+ * @param volumeGroups the VolumeGroup object of each reachable member that has one
+ */
+    public record GroupView(
+            GroupName name,
+            List<ClaimStorage> claims,
+            Optional<Grant> grant,
+            Optional<ObservedLease> lease,
+            Set<ClusterName> reachable,
+            Map<ClusterName, VolumeGroup> volumeGroups) {
+        public GroupView {
+            claims = List.copyOf(claims);
+            reachable = Set.copyOf(reachable);
+            volumeGroups = Map.copyOf(volumeGroups);
+        }
+    }
+
+    /**
+ * A lease and the revision at which it was read.
+ */
+    public record ObservedLease(VolumeLease lease, Revision revision) {}
+
+    /**
+ * Returns the cluster that runs the workload. There is only one writer, so the cluster with the most replicas wins; ties are broken by name.
+ */
+    public Optional<ClusterName> placedCluster() {
+        return placement.stream()
+                .flatMap(placed -> placed.spec().clusters().stream())
+                .filter(share -> share.replicas() > 0)
+                .min(
+                        Comparator.comparingInt((ClusterReplicas share) -> -share.replicas())
+                                .thenComparing(ClusterReplicas::cluster))
+                .map(ClusterReplicas::cluster);
+    }
+
+    public boolean isReady(ClusterName member) {
+        MemberCluster cluster = members.get(member);
+        return cluster != null && cluster.isReady();
+    }
+
+    /**
+     * Returns true if the member has reported its APIs, and the volume agent's is not among them.
+     */
+    public boolean lacksVolumeApi(ClusterName member) {
+        MemberCluster cluster = members.get(member);
+        return cluster != null
+                && !cluster.status().apis().isEmpty()
+                && !cluster.status().apis().contains(VolumeGroup.API);
+    }
+}

@@ -1,0 +1,209 @@
+package dev.portolan.replication.view;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
+import dev.portolan.replication.lease.VolumeLease;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Reads an {@link ApplicationView} from the store, the Raft log and the member clusters.
+ */
+public final class ApplicationViewReader {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationViewReader.class);
+
+    private final ResourceStore store;
+    private final MemberPort members;
+    private final EpochStore epochs;
+    private final PlacementVerdictCache verdictCache;
+    private final ExecutorService executor;
+    private final Duration memberTimeout;
+
+    public ApplicationViewReader(
+            ResourceStore store,
+            MemberPort members,
+            EpochStore epochs,
+            PlacementVerdictCache verdictCache,
+            ExecutorService executor,
+            Duration memberTimeout) {
+        this.store = store;
+        this.members = members;
+        this.epochs = epochs;
+        this.verdictCache = verdictCache;
+        this.executor = executor;
+        this.memberTimeout = memberTimeout;
+    }
+
+    public ApplicationView read(ProtectedApplication application) throws InterruptedException {
+        Map<ClusterName, MemberCluster> clusters = new HashMap<>();
+        for (StoredObject stored :
+                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+            parse(stored, MemberCluster::read)
+                    .ifPresent(member -> clusters.put(member.name(), member));
+        }
+        ProtectedApplication.Target target = application.spec().workload();
+        var ref =
+                new WorkloadRef(
+                        target.apiVersion(), target.kind(), application.namespace(), target.name());
+        Optional<Document> workload = get(workloadKey(ref)).map(StoredObject::content);
+        List<GroupView> groups = new ArrayList<>();
+        for (ProtectedApplication.Group group : application.spec().groups()) {
+            groups.add(readGroup(application, group, workload, clusters));
+        }
+        return new ApplicationView(
+                application,
+                get(ResourceKey.of(
+                                ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
+                        .flatMap(stored -> parse(stored, ReplicationPolicy::read)),
+                get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
+                workload.map(document -> verdictCache.get(workloadKey(ref), document)).orElse(List.of()),
+                clusters,
+                groups);
+    }
+
+    private GroupView readGroup(
+            ProtectedApplication application,
+            ProtectedApplication.Group group,
+            Optional<Document> workload,
+            Map<ClusterName, MemberCluster> clusters)
+            throws InterruptedException {
+        GroupName name = application.groupName(group);
+        Optional<Grant> grant = epochs.current(name);
+        Optional<ObservedLease> lease =
+                get(VolumeGroup.leaseKey(name))
+                        .flatMap(stored ->
+                                parse(stored, VolumeLease::read)
+                                        .map(parsed -> new ObservedLease(parsed, stored.revision())));
+        boolean queryAllMembers = lease.isEmpty() && grant.filter(Grant::isRestored).isPresent();
+        List<ClusterName> queried =
+                grant.isEmpty()
+                        ? List.of()
+                        : clusters.values().stream()
+                                .filter(member -> queryAllMembers || member.isReady())
+                                .map(MemberCluster::name)
+                                .toList();
+        Map<ClusterName, VolumeGroup> volumeGroups = new HashMap<>();
+        Set<ClusterName> reachable = fetchVolumeGroups(name, queried, volumeGroups);
+        return new GroupView(
+                name,
+                workload.map(document ->
+                                ClaimFinder.find(
+                                        document,
+                                        group.pvcSelector(),
+                                        claim -> claim(application.namespace(), claim)))
+                        .orElse(List.of()),
+                grant,
+                lease,
+                reachable,
+                volumeGroups);
+    }
+
+    /**
+ * Queries the members in parallel and adds their VolumeGroup objects to the given map.
+ * @return the members that responded within the timeout
+ */
+    private Set<ClusterName> fetchVolumeGroups(
+            GroupName name, List<ClusterName> queried, Map<ClusterName, VolumeGroup> volumeGroups)
+            throws InterruptedException {
+        List<Callable<Optional<Document>>> calls = new ArrayList<>();
+        for (ClusterName member : queried) {
+            calls.add(() -> members.get(member, volumeGroupKey(name)));
+        }
+        Set<ClusterName> reachable = new HashSet<>();
+        List<Future<Optional<Document>>> responses =
+                executor.invokeAll(calls, memberTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        for (int i = 0; i < queried.size(); i++) {
+            ClusterName member = queried.get(i);
+            try {
+                Optional<Document> volumeGroup = responses.get(i).get();
+                volumeGroup.map(VolumeGroup::read).ifPresent(parsed -> volumeGroups.put(member, parsed));
+                reachable.add(member);
+            } catch (CancellationException e) {
+                LOG.debug("event=member-slow member={} group={}", member, name);
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof MemberException)) {
+                    LOG.warn("event=volume-group-read-failed member={} group={}", member, name, e);
+                }
+            } catch (DocumentException e) {
+                LOG.warn(
+                        "event=volume-group-invalid member={} group={} reason=\"{}\"",
+                        member,
+                        name,
+                        e.getMessage());
+            }
+        }
+        return reachable;
+    }
+
+    public static ResourceKey volumeGroupKey(GroupName name) {
+        return new ResourceKey(
+                ResourceType.VOLUME_GROUPS, name.namespace(), VolumeGroup.objectName(name));
+    }
+
+    private static ResourceKey workloadKey(WorkloadRef ref) {
+        String group = ResourceType.groupOf(ref.apiVersion());
+        return new ResourceKey(
+                new ResourceType(group, ref.kind().toLowerCase(Locale.ROOT) + "s"),
+                ref.namespace(),
+                ref.name());
+    }
+
+    private Optional<Document> claim(Namespace namespace, String name) {
+        return get(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, name))
+                .map(StoredObject::content);
+    }
+
+    private Optional<StoredObject> get(ResourceKey key) {
+        return store.get(key, ReadConsistency.LOCAL);
+    }
+
+    /**
+ * Parses an object, and treats an invalid one as absent. Reporting it to its author is left to admission.
+ */
+    private static <T> Optional<T> parse(StoredObject stored, Function<Document, T> reader) {
+        try {
+            return Optional.of(reader.apply(stored.content()));
+        } catch (DocumentException e) {
+            LOG.warn("event=unreadable object=\"{}\" reason=\"{}\"", stored.key(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

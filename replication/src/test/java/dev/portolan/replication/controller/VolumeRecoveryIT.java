@@ -1,0 +1,240 @@
+package dev.portolan.replication.controller;
+
+import static dev.portolan.replication.fake.ReplicationTestbed.CLAIM;
+import static dev.portolan.replication.fake.ReplicationTestbed.SHOP;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.WriteGate;
+import dev.portolan.replication.fake.ReplicationTestbed;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Tests failover, failback and restore with real agents, directories and sockets, by comparing a database's journal byte for byte.
+ */
+@Timeout(90)
+class VolumeRecoveryIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir Path root;
+
+    @Test
+    void failsOverToReplicaAndFailsBackWithoutLosingWrites() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            awaitPrimary(federation, "fra", 1);
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+
+            federation.isolate("fra");
+            awaitPrimary(federation, "lon", 2);
+            await().atMost(TIMEOUT).until(() -> fra.lastDenial().isPresent());
+            byte[] original = fra.content();
+            byte[] replicated = Files.readAllBytes(journalOf(federation, "lon"));
+            assertThat(replicated).isNotEmpty();
+            assertThat(original).startsWith(replicated);
+            assertThat(federation.events())
+                    .anyMatch(event -> event.startsWith("FailoverStarted: failover: fra"));
+
+            fra.pause();
+            try (WriterPod lon = new WriterPod(federation, "lon")) {
+                await().atMost(TIMEOUT).until(() -> lon.content().length > replicated.length + 100);
+                federation.heal("fra");
+                await().atMost(TIMEOUT).until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
+                awaitPrimary(federation, "fra", 3);
+                await().atMost(TIMEOUT).until(() -> lon.lastDenial().isPresent());
+                byte[] afterFailback = Files.readAllBytes(journalOf(federation, "fra"));
+                assertThat(afterFailback).isEqualTo(lon.content());
+            }
+            fra.resume();
+            await().atMost(TIMEOUT).until(() -> fra.epochs().contains(new Epoch(3)));
+            assertThat(federation.events())
+                    .anyMatch(event -> event.startsWith("FailbackCommitted: failback: fra"));
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+        }
+    }
+
+    @Test
+    void failoverCompletesAcrossLeaderChanges() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon", "ams");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+            federation.isolate("fra");
+            for (long term = 2; term < 8; term++) {
+                Thread.sleep(300);
+                federation.startLeader(term);
+            }
+            await().atMost(TIMEOUT).until(() -> federation.status().epoch().equals(new Epoch(2)));
+            assertThat(federation.status().primary())
+                    .isNotEqualTo(Optional.of(new ClusterName("fra")));
+            assertThat(fra.lastDenial()).isPresent();
+        }
+    }
+
+    @Test
+    void restoredControlClusterQueriesMembersForTheLastPrimary() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            awaitPrimary(federation, "fra", 1);
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+            var backup = federation.backup();
+            federation.isolate("fra");
+            awaitPrimary(federation, "lon", 2);
+            await().atMost(TIMEOUT).until(() -> fra.lastDenial().isPresent());
+            fra.pause();
+
+            try (WriterPod lon = new WriterPod(federation, "lon")) {
+                await().atMost(TIMEOUT).until(() -> lon.epochs().contains(new Epoch(2)));
+                federation.restore(backup, 100);
+                await().atMost(TIMEOUT)
+                        .until(() -> federation.status().reason().contains("waiting for fra"));
+                await().atMost(TIMEOUT).until(() -> lon.lastDenial().isPresent());
+                fra.resume();
+                federation.heal("fra");
+
+                awaitPrimary(federation, "fra", 3);
+                await().atMost(TIMEOUT).until(() -> fra.epochs().contains(new Epoch(3)));
+                assertThat(federation.events())
+                        .anyMatch(event -> event.startsWith("WriterFoundAgain: restore: the members report lon"));
+                assertThat(fra.content()).startsWith(lon.content());
+            }
+        }
+    }
+
+    @Test
+    void isolatedAgentDeniesWritesAfterRestart() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+            fra.pause();
+            federation.isolate("fra");
+            federation.agent("fra").close();
+            federation.startAgent("fra");
+            WriteGate.Permit permit =
+                    federation.agent("fra").gate().tryWrite(SHOP, CLAIM, epoch -> {});
+            assertThat(permit).isInstanceOf(WriteGate.Denied.class);
+        }
+    }
+
+    private static void awaitPrimary(ReplicationTestbed federation, String member, long epoch) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    assertThat(federation.status().epoch())
+                            .as("%s %s", federation.status(), federation.events())
+                            .isEqualTo(new Epoch(epoch));
+                    assertThat(federation.status().primary()).contains(new ClusterName(member));
+                });
+    }
+
+    private static Path journalOf(ReplicationTestbed federation, String member) {
+        return federation.member(member).createClaimDirectory(CLAIM).resolve("journal");
+    }
+
+    private static boolean hasGroupDirectory(ReplicationTestbed federation, String member, String directory) {
+        try (Stream<Path> groups = Files.list(federation.dataDirectory(member))) {
+            List<Path> found = groups.map(group -> group.resolve(directory)).toList();
+            return found.stream().anyMatch(Files::isDirectory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+ * A stand-in for a pod that tries to append a line through the write gate every 10 ms.
+ */
+    private static final class WriterPod implements AutoCloseable {
+        private final ReplicationTestbed federation;
+        private final String member;
+        private final Path file;
+        private final java.util.Set<Epoch> epochs =
+                java.util.concurrent.ConcurrentHashMap.newKeySet();
+        private final Thread writer;
+        private volatile Optional<String> lastDenial = Optional.empty();
+        private volatile boolean paused;
+        private int lineNumber;
+
+        WriterPod(ReplicationTestbed federation, String member) {
+            this.federation = federation;
+            this.member = member;
+            file = journalOf(federation, member);
+            writer = Thread.ofVirtual().start(this::run);
+        }
+
+        private void run() {
+            try {
+                while (true) {
+                    Thread.sleep(10);
+                    if (!paused) {
+                        write();
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // The test has ended.
+            }
+        }
+
+        private void write() {
+            WriteGate.Permit permit =
+                    federation.agent(member).gate().tryWrite(SHOP, CLAIM, epoch -> append(epoch));
+            lastDenial =
+                    permit instanceof WriteGate.Denied(String reason)
+                            ? Optional.of(reason)
+                            : Optional.empty();
+        }
+
+        private void append(Epoch epoch) {
+            try {
+                String text = member + " epoch " + epoch + " line " + lineNumber++ + "\n";
+                Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                epochs.add(epoch);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        Optional<String> lastDenial() {
+            return lastDenial;
+        }
+
+        java.util.Set<Epoch> epochs() {
+            return epochs;
+        }
+
+        byte[] content() throws IOException {
+            return Files.readAllBytes(file);
+        }
+
+        void pause() {
+            paused = true;
+        }
+
+        void resume() {
+            paused = false;
+        }
+
+        @Override
+        public void close() throws InterruptedException {
+            writer.interrupt();
+            writer.join();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.replication.simulation;
+
+import dev.portolan.replication.view.ApplicationView;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The fixed objects of {@link FencingSimulation}: the application, its policy and its placement.
+ */
+final class FencingFixture {
+    static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
+
+    /**
+ * The leaders' wall-clock time at the start of the simulation.
+ */
+    static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+    static final List<ClaimStorage> CLAIMS =
+            List.of(new ClaimStorage("data-orders-0", "", "1Gi", List.of(), Map.of()));
+
+    private static final ProtectedApplication.Spec APPLICATION_SPEC =
+            new ProtectedApplication.Spec(
+                    "tight",
+                    new ProtectedApplication.Target("apps/v1", "StatefulSet", "orders"),
+                    List.of(),
+                    Optional.of(new ClusterName("a")));
+
+    private static final ReplicationPolicy POLICY =
+            new ReplicationPolicy(
+                    "tight",
+                    new ReplicationPolicy.Spec(
+                            "3s",
+                            1,
+                            "region",
+                            new ReplicationPolicy.Fencing("2s"),
+                            new ReplicationPolicy.AutoFailover(true, "1s", Optional.empty()),
+                            Map.of()));
+
+    private static final Placement PLACEMENT =
+            Placement.read(
+                    Document.parse(
+                            """
+                            {"metadata": {"namespace": "shop", "name": "orders-statefulset"},
+                             "spec": {"workload": {"apiVersion": "apps/v1", "kind": "StatefulSet",
+                               "name": "orders"}, "replicas": 1,
+                              "clusters": [{"cluster": "a", "replicas": 1}]}}
+                            """));
+
+    private FencingFixture() {}
+
+    static ApplicationView view(
+            ProtectedApplication.Status status,
+            Map<ClusterName, MemberCluster> members,
+            GroupView group) {
+        return new ApplicationView(
+                new ProtectedApplication(
+                        group.name().namespace(), group.name().application(), APPLICATION_SPEC, status),
+                Optional.of(POLICY),
+                Optional.of(PLACEMENT),
+                members.keySet().stream()
+                        .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
+                        .toList(),
+                members,
+                List.of(group));
+    }
+}

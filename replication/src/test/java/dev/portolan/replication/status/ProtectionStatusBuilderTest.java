@@ -1,0 +1,92 @@
+package dev.portolan.replication.status;
+
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.recovery.GroupDecision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class ProtectionStatusBuilderTest {
+    private static final ProtectedApplication.Status CONFIRMED =
+            new ProtectedApplication.Status(
+                    Optional.of(new ClusterName("fra")),
+                    new Epoch(1),
+                    "",
+                    "",
+                    List.of(),
+                    List.of());
+
+    @Test
+    void fencedConditionRequiresConfirmationByAnAgent() {
+        assertThat(trueConditions(afterSeal(ProtectedApplication.Status.EMPTY))).isEmpty();
+        assertThat(trueConditions(afterSeal(CONFIRMED))).containsExactly("Fenced");
+    }
+
+    @Test
+    void noConditionStaysTrueWithoutAPolicy() {
+        var status = ProtectionStatusBuilder.withoutPolicy(application(afterSeal(CONFIRMED)), Instant.EPOCH);
+        assertThat(trueConditions(status)).isEmpty();
+        assertThat(ProtectionStatusBuilder.withoutPolicy(application(status), Instant.MAX)).isEqualTo(status);
+    }
+
+    private static ProtectedApplication.Status afterSeal(ProtectedApplication.Status before) {
+        var policy =
+                Document.parse("{\"rpo\": \"5s\", \"replicas\": 1}")
+                        .read(ReplicationPolicy.Spec.class);
+        var view =
+                new ApplicationView(
+                        application(before),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of(),
+                        List.of());
+        var context =
+                new RecoveryContext(
+                        view, policy, new Term(1), new ReconcileTime(Instant.EPOCH, Duration.ZERO));
+        var sealed =
+                new GroupDecision(
+                        GroupDecision.WaitTimers.NONE,
+                        List.of(),
+                        ProtectionPhase.Protecting,
+                        "",
+                        Optional.empty(),
+                        false,
+                        true,
+                        List.of(),
+                        "");
+        return ProtectionStatusBuilder.build(context, before, List.of(sealed));
+    }
+
+    private static ProtectedApplication application(ProtectedApplication.Status status) {
+        var target = new ProtectedApplication.Target("apps/v1", "StatefulSet", "orders");
+        return new ProtectedApplication(
+                new Namespace("shop"),
+                "orders",
+                new ProtectedApplication.Spec("tight", target, List.of(), Optional.empty()),
+                status);
+    }
+
+    private static List<String> trueConditions(ProtectedApplication.Status status) {
+        return status.conditions().stream().filter(Condition::isTrue).map(Condition::type).toList();
+    }
+}

@@ -1,0 +1,39 @@
+package dev.portolan.replication.view;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.model.policy.LabelSelector;
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Optional;
+
+class ClaimFinderTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'template':{'spec':{'volumes':[{'persistentVolumeClaim':{'claimName':'../bank/data'}}]}}",
+                "'volumeClaimTemplates':[{'metadata':{'name':'x/../../bank/data'}}]"
+            })
+    void aClaimNameCannotLeaveItsNamespace(String spec) {
+        Document statefulSet = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
+        assertThatThrownBy(() ->
+                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                .hasMessageContaining("is not the name of a claim");
+    }
+
+    @Test
+    void refusesToListTheClaimsOfTwoBillionReplicas() {
+        Document statefulSet =
+                Document.parse(
+                        "{\"spec\": {\"replicas\": 2147483647, \"volumeClaimTemplates\": [{},"
+                                + " {}]}}");
+
+        assertThatThrownBy(() ->
+                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                .hasMessageContaining("4294967294 volumes; at most 256");
+    }
+}
